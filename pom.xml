@@ -48,6 +48,7 @@
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
     <snappy.version>1.1.10.12</snappy.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <jline.version>3.30.17</jline.version>
     <picocli.version>4.7.7</picocli.version>
     <preact.version>10.28.0</preact.version>
@@ -148,6 +149,7 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>

@@ -2,6 +2,7 @@ package io.moldau.config;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -80,6 +81,11 @@ public final class KeyTable {
     /** Whether any kind of program has a key of this name. */
     static boolean isKnown(String name) {
         return Stream.of(broker(), topic(), producer(), consumer(), admin()).anyMatch(table -> table.has(name));
+    }
+
+    /** What precedes the keys that are set for one listener. */
+    static String prefixOf(String listener) {
+        return LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
     }
 
     /** Every key, in the order of the table. */

@@ -3,7 +3,9 @@ package io.moldau.config;
 import io.moldau.config.ConfigEntry.Synonym;
 import io.moldau.config.ConfigKey.Fallback;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -53,6 +55,35 @@ public final class Settings {
     static Settings ofTopic(Map<String, String> overrides, Settings broker) {
         Layer layer = new Layer(ConfigSource.DYNAMIC_TOPIC_CONFIG, Map.copyOf(overrides));
         return new Settings(KeyTable.topic(), List.of(layer), broker);
+    }
+
+    /**
+     * A broker's settings as one listener sees them: {@code listener.name.<listener>.<key>} from any source takes the
+     * place of {@code <key>} (KIP-103).
+     */
+    public Settings ofListener(String listener) {
+        return overriddenBy(KeyTable.prefixOf(listener));
+    }
+
+    /** The same for one SASL mechanism, with {@code listener.name.<listener>.<mechanism>.<key>} above both. */
+    public Settings ofListener(String listener, String mechanism) {
+        return ofListener(listener)
+                .overriddenBy(KeyTable.prefixOf(listener) + mechanism.toLowerCase(Locale.ROOT) + ".");
+    }
+
+    private Settings overriddenBy(String prefix) {
+        List<Layer> all = new ArrayList<>();
+        for (Layer layer : layers) {
+            Map<String, String> values = new HashMap<>();
+            layer.values().forEach((name, value) -> {
+                if (name.startsWith(prefix)) {
+                    values.put(name.substring(prefix.length()), value);
+                }
+            });
+            all.add(new Layer(layer.source(), values));
+        }
+        all.addAll(layers);
+        return new Settings(table, all, base);
     }
 
     /** Whether this key itself is set, not only a fallback of it. */

@@ -5,6 +5,7 @@ import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.FrameBudget;
@@ -102,6 +103,10 @@ final class ClientConnection implements ConnectionHandler {
 
     String listener() {
         return metrics.listener();
+    }
+
+    Identity identity() {
+        return Identity.ANONYMOUS;
     }
 
     Software software() {

@@ -8,6 +8,7 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.BrokenStateException;
 import io.moldau.protocol.runtime.ContainedLoop;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.transport.Parts;
 import io.moldau.protocol.wire.WireReader;
 import io.netty.buffer.ByteBuf;
@@ -108,6 +109,11 @@ public final class Request {
     /** The address of the client. */
     public InetSocketAddress peer() {
         return connection.peer();
+    }
+
+    /** Who the client is; {@link Identity#ANONYMOUS} if it has not authenticated. */
+    public Identity identity() {
+        return connection.identity();
     }
 
     /** Notes what the client says about its software; on the connection's loop. */

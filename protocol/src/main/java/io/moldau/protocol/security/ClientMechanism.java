@@ -1,0 +1,26 @@
+package io.moldau.protocol.security;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The client's end of one SASL mechanism (RFC 4422), with the client's credentials. Safe from any thread. */
+public interface ClientMechanism {
+    /** The name in SaslHandshake, such as {@code SCRAM-SHA-512}. */
+    String name();
+
+    /** Begins an authentication at the broker on that host. Does not block. */
+    Exchange begin(String host);
+
+    /** One authentication. Used by one thread at a time; it may be dropped at any step. */
+    @FunctionalInterface
+    interface Exchange {
+        /**
+         * Evaluates the broker's answer to the last message; an empty one at first. May block: no loop calls it.
+         *
+         * @return the next message, which the broker answers; null when the authentication is complete
+         * @throws AuthenticationException if the credentials are unusable, or the broker fails to prove its identity
+         * @throws IOException if an identity provider cannot be reached: a later attempt may succeed
+         */
+        byte @Nullable [] evaluate(byte[] challenge) throws AuthenticationException, IOException;
+    }
+}
