@@ -7,6 +7,12 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This broker's membership in its cluster, from one session with the store to the next: whenever a session begins it
- * reads the settings, registers, and stands for election as controller, in this order. Lives on the store's loop.
+ * starts its feeds, registers, and stands for election as controller, in this order. Lives on the store's loop.
  *
  * <p>A broker starts in three steps. It must know its cluster's id before it claims its log directories; it must know
  * the topics' settings before it opens their logs, since retention and compaction delete by them; and it must have
@@ -29,16 +35,18 @@ public final class BrokerLifecycle {
     private final MetadataStore store;
     private final Loop loop;
     private final RandomGenerator random;
+    private final List<Feed> feeds = new ArrayList<>();
+
+    /** The feeds that have not read everything in this session yet. */
+    private final Set<Feed> unread = new HashSet<>();
+
+    private final Map<Feed, Runnable> onFirstRead = new HashMap<>();
     private @Nullable Consumer<Outcome<String>> onClusterId;
-    private @Nullable ConfigFeed configs;
-    private @Nullable Runnable onSettings;
+
     private @Nullable Member member;
 
     /** Counts the beginnings and ends of sessions: a step of an earlier session is not continued. */
     private int session;
-
-    /** Whether the settings were read in this session; the feed follows them from then on. */
-    private boolean settingsRead;
 
     /** Whether this broker was registered in any session. */
     private boolean registeredBefore;
@@ -65,16 +73,17 @@ public final class BrokerLifecycle {
     }
 
     /**
-     * Reads the settings of topics and brokers and follows them, in this session and each later one. Tries until the
-     * store can be read. Any thread may call, once the cluster's id is known.
+     * Starts a feed, in this session and each later one; the broker registers when all feeds have read everything. Tries until the
+     * store can be read. Any thread may call, once the cluster's id is known and before {@link #join}.
      *
-     * @param settingsKnown runs once, on the loop, when the feed's listener has received all settings
+     * @param read runs once, on the loop, when the feed has read everything for the first time
      */
-    public void follow(ConfigFeed feed, Runnable settingsKnown) {
+    public void follow(Feed feed, Runnable read) {
         loop.run(() -> {
-            configs = feed;
-            onSettings = settingsKnown;
-            readSettings(feed, session);
+            feeds.add(feed);
+            unread.add(feed);
+            onFirstRead.put(feed, read);
+            startFeed(feed, session);
         });
     }
 
@@ -88,7 +97,7 @@ public final class BrokerLifecycle {
             BrokerRegistrar registrar, Controller controller, Consumer<Outcome<BrokerRegistration>> onRegistered) {
         loop.run(() -> {
             member = new Member(registrar, controller, onRegistered);
-            if (settingsRead) {
+            if (unread.isEmpty()) {
                 register(member, session);
             }
         });
@@ -98,7 +107,7 @@ public final class BrokerLifecycle {
     public void leave() {
         loop.assertOnLoop();
         session++;
-        configs = null;
+        feeds.clear();
         if (member != null) {
             member.controller().onSession(new SessionEvent.Lost());
             member = null;
@@ -109,16 +118,16 @@ public final class BrokerLifecycle {
         if (member != null) {
             member.controller().onSession(event);
         }
-        if (configs != null && event instanceof SessionEvent.Resumed) {
-            configs.resume();
+        if (event instanceof SessionEvent.Resumed) {
+            feeds.forEach(Feed::resume);
         }
         if (event instanceof SessionEvent.Established) {
             session++;
-            settingsRead = false;
+            unread.addAll(feeds);
             prepare(session);
         } else if (event instanceof SessionEvent.Lost) {
             session++;
-            settingsRead = false;
+            unread.addAll(feeds);
         }
     }
 
@@ -129,9 +138,7 @@ public final class BrokerLifecycle {
                     if (onClusterId != null) {
                         findClusterId(current, onClusterId);
                     }
-                    if (configs != null) {
-                        readSettings(configs, current);
-                    }
+                    List.copyOf(feeds).forEach(feed -> startFeed(feed, current));
                 }));
     }
 
@@ -145,16 +152,14 @@ public final class BrokerLifecycle {
                 }));
     }
 
-    private void readSettings(ConfigFeed feed, int current) {
-        feed.start(read -> afterStep(current, read, () -> readSettings(feed, current), () -> {
-            settingsRead = true;
-            if (member != null) {
+    private void startFeed(Feed feed, int current) {
+        feed.start(read -> afterStep(current, read, () -> startFeed(feed, current), () -> {
+            if (unread.remove(feed) && unread.isEmpty() && member != null) {
                 register(member, current);
             }
-            if (onSettings != null) {
-                Runnable known = onSettings;
-                onSettings = null;
-                known.run();
+            Runnable first = onFirstRead.remove(feed);
+            if (first != null) {
+                first.run();
             }
         }));
     }

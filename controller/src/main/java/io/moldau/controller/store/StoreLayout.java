@@ -7,18 +7,24 @@ import java.util.function.Consumer;
 public final class StoreLayout {
 
     private final Consumer<Outcome<Boolean>> done;
-    private int unanswered = StorePaths.PERSISTENT.size();
+    private int unanswered;
     private boolean failed;
 
-    private StoreLayout(Consumer<Outcome<Boolean>> done) {
+    private StoreLayout(int paths, Consumer<Outcome<Boolean>> done) {
+        this.unanswered = paths;
         this.done = done;
     }
 
     /** Creates those that do not exist; {@code done} receives true. */
     public static void create(MetadataStore store, Consumer<Outcome<Boolean>> done) {
-        StoreLayout layout = new StoreLayout(done);
+        create(store, StorePaths.PERSISTENT, done);
+    }
+
+    /** The same for the nodes of an optional feature: at least one path, parents first. */
+    public static void create(MetadataStore store, List<String> paths, Consumer<Outcome<Boolean>> done) {
+        StoreLayout layout = new StoreLayout(paths.size(), done);
         // Without waiting for each: the store handles requests in order, so that parents come first.
-        for (String path : StorePaths.PERSISTENT) {
+        for (String path : paths) {
             store.commit(List.of(StoreOp.create(path, StoreOp.NO_DATA)), layout::onCreated);
         }
     }
