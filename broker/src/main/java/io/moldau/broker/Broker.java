@@ -216,7 +216,7 @@ public final class Broker {
     /** Opens the logs, then the listeners, then joins the cluster; on the home loop. */
     CompletableFuture<Broker> open() {
         configs.applyTo(replicas, logs, quotas, server);
-        configs.stored().listen(control.controller()::onConfig);
+        configs.applyTo(control.controller());
         return Steps.<StoreReport>call(done ->
                         logs.open(ports.bootId(), partition -> configs.topics().of(partition.topic()), done))
                 .thenCompose(report -> {

@@ -9,6 +9,7 @@ import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
+import io.moldau.controller.active.Controller;
 
 /**
  * The part of a broker's graph that follows settings which change at run time: the stored settings, and the
@@ -20,6 +21,15 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
     static Configs of(int brokerId, BrokerConfig properties, StoredConfigs stored) {
         CurrentBrokerConfig broker = new CurrentBrokerConfig(brokerId, properties, stored);
         return new Configs(stored, broker, new TopicConfigs(broker, stored));
+    }
+
+    /** Passes the settings of topics and brokers to the controller. Credentials stay out of its image. */
+    void applyTo(Controller controller) {
+        stored.listen((entity, config) -> {
+            if (!entity.kind().isOfClients()) {
+                controller.onConfig(entity, config);
+            }
+        });
     }
 
     /** Applies the current settings, and each later change, to replicas, logs, quotas and connections. */

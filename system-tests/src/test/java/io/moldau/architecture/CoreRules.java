@@ -42,7 +42,8 @@ final class CoreRules {
             "java.net.InetAddress",
             "java.net.SocketAddress",
             "java.net.URI",
-            "java.net.URLDecoder");
+            "java.net.URLDecoder",
+            "java.net.URLEncoder");
 
     private final String root;
 

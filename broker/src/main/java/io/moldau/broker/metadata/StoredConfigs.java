@@ -12,8 +12,8 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * The settings of topics and brokers as the cluster stores them, valid or not. Any thread may read; {@link #onConfig}
- * is for the store's loop alone.
+ * The settings of topics, brokers and clients as the cluster stores them, valid or not. Any thread may read; {@link
+ * #onConfig} is for the store's loop alone.
  */
 public final class StoredConfigs implements ConfigFeed.Listener {
 

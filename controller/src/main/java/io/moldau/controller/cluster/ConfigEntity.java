@@ -1,5 +1,7 @@
 package io.moldau.controller.cluster;
 
+import java.util.Optional;
+
 /**
  * The owner of dynamic settings.
  *
@@ -28,6 +30,11 @@ public record ConfigEntity(Kind kind, String name) {
         public String path() {
             return path;
         }
+
+        /** Whether entities of this kind hold the quotas or credentials of clients. */
+        public boolean isOfClients() {
+            return this != TOPICS && this != BROKERS;
+        }
     }
 
     public static ConfigEntity topic(String name) {
@@ -41,6 +48,18 @@ public record ConfigEntity(Kind kind, String name) {
     /** The settings of all brokers that have no other value of their own. */
     public static ConfigEntity defaultBroker() {
         return new ConfigEntity(Kind.BROKERS, DEFAULT_NAME);
+    }
+
+    /** The credentials and quotas of the user with this name, which is not encoded yet. */
+    public static ConfigEntity user(String name) {
+        return new ConfigEntity(Kind.USERS, StoredNames.encode(name));
+    }
+
+    /** The decoded name if this is one user; empty for the default user, a client id of a user, and other kinds. */
+    public Optional<String> userName() {
+        return kind == Kind.USERS && !name.contains("/")
+                ? Optional.ofNullable(StoredNames.decode(name))
+                : Optional.empty();
     }
 
     /** The entity's name in change notifications, for example {@code topics/orders}. */

@@ -3,13 +3,13 @@ package io.moldau.controller.membership;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.ConfigChangeNode;
+import io.moldau.controller.store.ConfigEntities;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,13 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the dynamic settings of topics and brokers: reads all of them at the start of a session, then the settings of
+ * Follows the dynamic settings of all entities: reads all of them at the start of a session, then the settings of
  * each entity that a change notification names. Lives on the store's loop.
  */
 public final class ConfigFeed implements Feed {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFeed.class);
-    private static final List<ConfigEntity.Kind> KINDS = List.of(ConfigEntity.Kind.TOPICS, ConfigEntity.Kind.BROKERS);
 
     private final MetadataStore store;
     private final Listener listener;
@@ -55,10 +54,7 @@ public final class ConfigFeed implements Feed {
         this.store = store;
         this.listener = listener;
         this.notifications = new ChangeNotifications(
-                store,
-                StorePaths.CONFIG_CHANGES,
-                done -> readAll(new ArrayList<>(KINDS), new LinkedHashSet<>(known), done),
-                this::readChanged);
+                store, StorePaths.CONFIG_CHANGES, done -> readAll(new LinkedHashSet<>(known), done), this::readChanged);
     }
 
     @Override
@@ -74,10 +70,7 @@ public final class ConfigFeed implements Feed {
     }
 
     private void readChanged(byte[] notification, Consumer<Outcome<Boolean>> done) {
-        read(
-                ConfigChangeNode.decode(notification).filter(entity -> KINDS.contains(entity.kind())).stream()
-                        .toList(),
-                done);
+        read(ConfigChangeNode.decode(notification).stream().toList(), done);
     }
 
     private void repeatReads() {
@@ -108,16 +101,11 @@ public final class ConfigFeed implements Feed {
         });
     }
 
-    private void readAll(List<ConfigEntity.Kind> kinds, Set<ConfigEntity> entities, Consumer<Outcome<Boolean>> done) {
-        if (kinds.isEmpty()) {
-            read(entities, done);
-            return;
-        }
-        ConfigEntity.Kind kind = kinds.remove(0);
-        store.children(StorePaths.configs(kind), outcome -> {
+    private void readAll(Set<ConfigEntity> entities, Consumer<Outcome<Boolean>> done) {
+        ConfigEntities.list(store, List.of(ConfigEntity.Kind.values()), outcome -> {
             if (outcome.isDone()) {
-                outcome.value().forEach(name -> entities.add(new ConfigEntity(kind, name)));
-                readAll(kinds, entities, done);
+                entities.addAll(outcome.value());
+                read(entities, done);
             } else {
                 done.accept(outcome.refusal());
             }

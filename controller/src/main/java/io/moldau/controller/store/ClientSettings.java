@@ -2,15 +2,14 @@ package io.moldau.controller.store;
 
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.ConfigEntity.Kind;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads the settings of clients: quotas of users, client ids and addresses, and credentials of users. The settings of a
- * client id of one user belong to an entity below the user: {@code users/alice/clients/app}.
+ * Reads the settings of clients: quotas of users, client ids and addresses, and credentials of users. Requests that
+ * describe them read the store, so that they see a change which another broker has just confirmed.
  */
 public final class ClientSettings {
 
@@ -20,35 +19,9 @@ public final class ClientSettings {
      * Reads all settings of clients that the cluster stores; entities without any are left out. On the store's loop.
      */
     public static void read(MetadataStore store, Consumer<Outcome<Map<ConfigEntity, Map<String, String>>>> done) {
-        List<Kind> kinds = List.of(Kind.USERS, Kind.CLIENTS, Kind.IPS);
-        children(store, kinds.stream().map(StorePaths::configs).toList(), done, top -> {
-            List<ConfigEntity> entities = new ArrayList<>();
-            for (Kind kind : kinds) {
-                top.getOrDefault(StorePaths.configs(kind), List.of())
-                        .forEach(name -> entities.add(new ConfigEntity(kind, name)));
-            }
-            List<ConfigEntity> parents = entities.stream()
-                    .filter(entity -> entity.kind() == Kind.USERS)
-                    .map(user -> new ConfigEntity(Kind.USERS, user.name() + "/clients"))
-                    .toList();
-            children(store, parents.stream().map(StorePaths::config).toList(), done, below -> {
-                for (ConfigEntity parent : parents) {
-                    below.getOrDefault(StorePaths.config(parent), List.of())
-                            .forEach(name -> entities.add(new ConfigEntity(Kind.USERS, parent.name() + "/" + name)));
-                }
-                settings(store, entities, done);
-            });
-        });
-    }
-
-    private static <T> void children(
-            MetadataStore store,
-            List<String> paths,
-            Consumer<Outcome<T>> done,
-            Consumer<Map<String, List<String>>> next) {
-        BulkRead.children(store, paths, listed -> {
+        ConfigEntities.list(store, List.of(Kind.USERS, Kind.CLIENTS, Kind.IPS), listed -> {
             if (listed.isDone()) {
-                next.accept(listed.value());
+                settings(store, listed.value(), done);
             } else {
                 done.accept(listed.refusal());
             }

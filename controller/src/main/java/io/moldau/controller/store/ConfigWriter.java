@@ -59,12 +59,56 @@ public final class ConfigWriter {
             store.commit(List.of(write, ConfigChangeNode.notification(entity)), written -> {
                 boolean raced =
                         written.failedWith(StoreError.BAD_VERSION) || written.failedWith(StoreError.NODE_EXISTS);
+                boolean ofClients = entity.kind().isOfClients();
+
                 if (raced && attemptsLeft > 1) {
                     attempt(entity, change, done, attemptsLeft - 1);
+                } else if (ofClients && written.failedWith(StoreError.NO_NODE) && attemptsLeft > 1) {
+                    createParents(entity);
+                    attempt(entity, change, done, attemptsLeft - 1);
+                } else if (ofClients && written.isDone() && after.isEmpty()) {
+                    deleteIfEmpty(entity, () -> done.accept(Outcome.done(after)));
                 } else {
                     done.accept(written.map(results -> after));
                 }
             });
         });
+    }
+
+    /** The store keeps the order of requests, so the next attempt finds these nodes, or reports what is wrong. */
+    private void createParents(ConfigEntity entity) {
+        parent(entity).ifPresent(parent -> {
+            createParents(parent);
+            store.commit(List.of(StoreOp.create(StorePaths.config(parent), StoreOp.NO_DATA)), ignored -> {});
+        });
+    }
+
+    /**
+     * Deletes a node without settings and children, then its parents likewise: clients come and go, and their nodes
+     * must not accumulate. A node that stays after a failure means the same as none.
+     */
+    private void deleteIfEmpty(ConfigEntity entity, Runnable done) {
+        String path = StorePaths.config(entity);
+        store.read(path, read -> {
+            Outcome<Optional<StoredNode>> empty = read.map(node ->
+                    node.filter(n -> ConfigNode.decode(entity.path(), n.data()).isEmpty()));
+            if (!empty.isDone() || empty.value().isEmpty()) {
+                done.run();
+                return;
+            }
+            StoreOp delete = new StoreOp.Delete(path, empty.value().get().version());
+            store.commit(
+                    List.of(delete),
+                    deleted -> parent(entity)
+                            .filter(parent -> deleted.isDone())
+                            .ifPresentOrElse(parent -> deleteIfEmpty(parent, done), done));
+        });
+    }
+
+    private static Optional<ConfigEntity> parent(ConfigEntity entity) {
+        int slash = entity.name().lastIndexOf('/');
+        return slash < 0
+                ? Optional.empty()
+                : Optional.of(new ConfigEntity(entity.kind(), entity.name().substring(0, slash)));
     }
 }

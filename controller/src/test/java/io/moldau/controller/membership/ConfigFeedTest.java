@@ -48,6 +48,30 @@ class ConfigFeedTest extends StoreFixture {
     }
 
     @Test
+    void settingsOfClientsAreFollowedAndLeaveNoNodesBehind() {
+        ConfigEntity user = ConfigEntity.user("CN=a b*/");
+        ConfigEntity client = new ConfigEntity(user.kind(), user.name() + "/clients/app");
+        change(client, Map.of("a", "1"));
+        Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();
+        start(new ConfigFeed(store, seen::put));
+        assertThat(tree.paths()).contains("/config/users/CN%3Da%20b%2A%2F/clients/app");
+        assertThat(seen).containsEntry(client, Optional.of(Map.of("a", "1")));
+
+        change(user, Map.of("b", "2"));
+        change(client, Map.of());
+        scheduler.runReady();
+        assertThat(seen)
+                .containsEntry(user, Optional.of(Map.of("b", "2")))
+                .doesNotContainEntry(client, Optional.of(Map.of("a", "1")));
+        assertThat(tree.paths())
+                .filteredOn(path -> path.startsWith("/config/users/"))
+                .hasSize(1);
+
+        change(user, Map.of());
+        assertThat(tree.paths()).noneMatch(path -> path.startsWith("/config/users/"));
+    }
+
+    @Test
     void aChangeDuringAShortDisconnectionIsReadAfterTheReconnection() {
         ConfigEntity topic = ConfigEntity.topic("t");
         Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();

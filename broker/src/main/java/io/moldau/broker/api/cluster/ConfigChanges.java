@@ -60,7 +60,7 @@ public final class ConfigChanges {
     }
 
     /** The loop on which the store answers. */
-    Loop loop() {
+    public Loop loop() {
         return storeLoop;
     }
 
@@ -115,7 +115,13 @@ public final class ConfigChanges {
         }
     }
 
-    private void write(
+    /**
+     * Changes the stored settings of any entity; on the store's loop.
+     *
+     * @param edit computes the new settings from the stored ones, or throws an {@link ApiException}; may run repeatedly
+     * @param done receives the error, or nothing on success
+     */
+    public void write(
             ConfigEntity entity, UnaryOperator<Map<String, String>> edit, Consumer<Optional<ApiException>> done) {
         AtomicReference<Optional<ApiException>> refusal = new AtomicReference<>(Optional.empty());
         writer.change(

@@ -3,6 +3,7 @@ package io.moldau.broker.api.security;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.cluster.StoredNames;
 import io.moldau.controller.store.ClientSettings;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ApiException;

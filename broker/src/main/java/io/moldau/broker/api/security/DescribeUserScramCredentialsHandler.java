@@ -4,6 +4,7 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.Duplicates;
 import io.moldau.broker.network.Request;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.cluster.StoredNames;
 import io.moldau.controller.store.ClientSettings;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ApiException;
