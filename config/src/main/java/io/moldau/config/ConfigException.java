@@ -7,9 +7,15 @@ public final class ConfigException extends RuntimeException {
 
     private final transient List<String> problems;
 
-    ConfigException(List<String> problems) {
+    /** One line for each problem, with the key and without secrets. */
+    public ConfigException(List<String> problems) {
         super(message(problems));
         this.problems = List.copyOf(problems);
+    }
+
+    /** A single problem. */
+    public ConfigException(String problem) {
+        this(List.of(problem));
     }
 
     /** One line for each problem, with the key. */

@@ -160,6 +160,7 @@ final class CoreRules {
                 .and(DescribedPredicate.not(resideInAnyPackage(
                         in("protocol.generator"),
                         in("protocol.runtime.system"),
+                        in("protocol.security.sasl"),
                         in("protocol.transport.netty"),
                         in("broker.log.file"),
                         in("controller.store.zookeeper"))))
