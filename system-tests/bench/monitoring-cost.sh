@@ -4,15 +4,7 @@
 # figure. Needs a build (mvn verify); takes about ten minutes, most of it for Kafka to create the topics.
 #   monitoring-cost.sh [kafka|moldau] [-- -Dmoldau.partitions=N -Dmoldau.records.per.second=N -Dmoldau.seconds=N]
 set -euo pipefail
-unset CDPATH
-cd "$(dirname "$0")/.."
-arguments=()
-while [ $# -gt 0 ] && [ "$1" != -- ]; do arguments+=("$1"); shift; done
-[ $# -eq 0 ] || shift
-[ -f target/test.classpath ] || (cd .. && mvn -q -B -pl system-tests -am -DskipTests \
-  test-compile dependency:build-classpath -Dmdep.outputFile=target/test.classpath -DincludeScope=test)
+source "$(dirname "$0")/common.sh"
 # Moldau and Kafka run with the optimising compiler, which tests go without.
-exec java -Xmx1g -Dmoldau.jvm.options=-XX:+TieredCompilation "$@" \
-  -Dmoldau.oracle.directory="$PWD/oracle/target" -Dmoldau.classpath.file="$PWD/target/moldau.classpath" \
-  -Dmoldau.runs.directory="$PWD/target/runs" -cp "target/test-classes:$(cat target/test.classpath)" \
-  io.moldau.bench.MonitoringCost "${arguments[@]}"
+jvm_options+=(-Dmoldau.jvm.options=-XX:+TieredCompilation)
+benchmark MonitoringCost "$@"
