@@ -121,11 +121,6 @@ final class PartitionQueue {
         return inFlight.values();
     }
 
-    /** Closes the batches that wait to further records, so that they are ready to be sent. */
-    void closeWaiting() {
-        waiting.values().forEach(ProducerBatch::close);
-    }
-
     /**
      * The batch to send next, whether or not it is ready yet, or null if responses must arrive first.
      *

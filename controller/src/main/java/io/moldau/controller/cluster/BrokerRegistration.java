@@ -35,9 +35,4 @@ public record BrokerRegistration(
     public Optional<Endpoint> endpoint(String listener) {
         return endpoints.stream().filter(e -> e.listener().equals(listener)).findFirst();
     }
-
-    /** The same broker with another broker epoch. */
-    public BrokerRegistration withEpoch(long newEpoch) {
-        return new BrokerRegistration(id, newEpoch, endpoints, rack, lostWrites, isMoldau);
-    }
 }

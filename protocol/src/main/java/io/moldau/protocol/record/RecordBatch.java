@@ -198,11 +198,6 @@ public final class RecordBatch {
         buffer.putLong(position + BASE_OFFSET_AT, baseOffset);
     }
 
-    /** Sets the base offset so that {@link #lastOffset()} is this offset. The checksum does not cover it. */
-    public void setLastOffset(long lastOffset) {
-        setBaseOffset(lastOffset - lastOffsetDelta());
-    }
-
     /** Sets the epoch of the leader that appends the batch. The checksum does not cover it. */
     public void setPartitionLeaderEpoch(int leaderEpoch) {
         buffer.putInt(position + PARTITION_LEADER_EPOCH_AT, leaderEpoch);

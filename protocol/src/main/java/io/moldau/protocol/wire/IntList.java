@@ -25,16 +25,6 @@ public final class IntList extends AbstractList<Integer> implements RandomAccess
         return values[index];
     }
 
-    /** Whether the value occurs, without boxing it. */
-    public boolean containsInt(int value) {
-        for (int candidate : values) {
-            if (candidate == value) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     @Override
     public Integer get(int index) {
         return values[index];

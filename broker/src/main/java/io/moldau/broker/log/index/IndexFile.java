@@ -67,6 +67,24 @@ abstract class IndexFile {
         return (int) (capacityBytes / entryBytes);
     }
 
+    /** The value by which the entries are sorted. */
+    abstract long key(int entry) throws IOException;
+
+    /** The last entry whose key is at most {@code target}, or -1. */
+    final int floor(long target) throws IOException {
+        int low = -1;
+        int high = entries - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (key(middle) <= target) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
     final long getLong(int entry, int at) throws IOException {
         return table().getLong((long) entry * entryBytes + at);
     }
@@ -84,7 +102,7 @@ abstract class IndexFile {
             if (sealed) {
                 throw new IllegalStateException(path + " is sealed");
             }
-            closeTable();
+            close();
             writable = disk.openTable(path, capacityBytes);
             exists = true;
             open = writable;
@@ -111,7 +129,7 @@ abstract class IndexFile {
 
     /** Appends an entry to a file that is not mapped, and does not map it. */
     final void write(ByteBuffer entry) throws IOException {
-        closeTable();
+        close();
         try (DiskFile file = disk.open(path, Access.WRITE)) {
             file.write(entry, (long) entries * entryBytes);
         }
@@ -144,7 +162,7 @@ abstract class IndexFile {
 
     /** Takes entries again: the segment has become the last one. */
     public final void unseal() throws IOException {
-        closeTable();
+        close();
         sealed = false;
     }
 
@@ -158,7 +176,7 @@ abstract class IndexFile {
             table.closeAt(sizeBytes);
             return;
         }
-        closeTable();
+        close();
         if (exists) {
             try (DiskFile file = disk.open(path, Access.WRITE)) {
                 file.truncate(sizeBytes);
@@ -169,13 +187,8 @@ abstract class IndexFile {
     /** Closes the file until it is read again, unless it is mapped for appends. */
     public final void closeIdle() throws IOException {
         if (writable == null) {
-            closeTable();
+            close();
         }
-    }
-
-    /** Closes the file as it is. */
-    public final void close() throws IOException {
-        closeTable();
     }
 
     private Table table() throws IOException {
@@ -187,7 +200,8 @@ abstract class IndexFile {
         return table;
     }
 
-    private void closeTable() throws IOException {
+    /** Closes the file as it is. */
+    public final void close() throws IOException {
         Table table = open;
         open = null;
         writable = null;

@@ -91,20 +91,6 @@ public final class OffsetIndex extends IndexFile {
         keep(keep);
     }
 
-    private int floor(long offset) throws IOException {
-        int low = -1;
-        int high = entries() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (baseOffset + relativeOffset(middle) <= offset) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
-    }
-
     /** The last offset of the batch in an entry. */
     public long lastOffset(int entry) throws IOException {
         return baseOffset + relativeOffset(entry);
@@ -117,5 +103,10 @@ public final class OffsetIndex extends IndexFile {
     /** The position of the batch in an entry. */
     public int position(int entry) throws IOException {
         return getInt(entry, POSITION_AT);
+    }
+
+    @Override
+    long key(int entry) throws IOException {
+        return lastOffset(entry);
     }
 }

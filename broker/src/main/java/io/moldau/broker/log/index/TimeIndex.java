@@ -108,20 +108,6 @@ public final class TimeIndex extends IndexFile {
         keep(keep);
     }
 
-    private int floor(long timestamp) throws IOException {
-        int low = -1;
-        int high = entries() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (timestamp(middle) <= timestamp) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
-    }
-
     /** The timestamp in an entry. */
     public long timestamp(int entry) throws IOException {
         return getLong(entry, 0);
@@ -130,5 +116,10 @@ public final class TimeIndex extends IndexFile {
     /** The offset in an entry. */
     public long offset(int entry) throws IOException {
         return baseOffset + getInt(entry, OFFSET_AT);
+    }
+
+    @Override
+    long key(int entry) throws IOException {
+        return timestamp(entry);
     }
 }

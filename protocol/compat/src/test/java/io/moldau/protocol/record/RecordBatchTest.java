@@ -56,8 +56,6 @@ class RecordBatchTest {
         kafkas(bytes).ensureValid();
         assertThat(kafkas(bytes).baseOffset()).isEqualTo(5_000_000_000L);
         assertThat(kafkas(bytes).partitionLeaderEpoch()).isEqualTo(77);
-        ours.setLastOffset(12);
-        assertThat(kafkas(bytes).baseOffset()).isEqualTo(10);
     }
 
     @Test
