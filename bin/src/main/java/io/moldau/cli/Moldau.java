@@ -21,7 +21,7 @@ public final class Moldau {
 
     static final int OK = 0;
     static final int FAILED = 1;
-    static final int MISUSED = 2;
+    static final int USAGE_ERROR = 2;
 
     /** The descriptions of the commands have lines of up to 95 characters, which shall not break. */
     private static final int HELP_COLUMNS = 100;
@@ -56,7 +56,7 @@ public final class Moldau {
         String first = arguments.isEmpty() ? "" : arguments.get(0);
         if (first.isEmpty() || first.equals("--help") || first.equals("-h") || first.equals("help")) {
             catalogue.overview("", console.out());
-            return arguments.isEmpty() ? MISUSED : OK;
+            return arguments.isEmpty() ? USAGE_ERROR : OK;
         }
         return catalogue.find(arguments).map(this::run).orElseGet(() -> unknown(arguments));
     }
@@ -71,15 +71,15 @@ public final class Moldau {
                 .setOut(new PrintWriter(console.out(), true, UTF_8))
                 .setErr(new PrintWriter(console.err(), true, UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
-                .setParameterExceptionHandler(new Misuse(console))
-                .setExecutionExceptionHandler(new Breakdown(console));
+                .setParameterExceptionHandler(new UsageErrorHandler(console))
+                .setExecutionExceptionHandler(new FailureHandler(console));
         line.getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
                         .description("Show this help")
                         .build());
         int code = line.execute(match.rest().toArray(String[]::new));
-        return code == MISUSED && match.entry().isKafkas() ? FAILED : code;
+        return code == USAGE_ERROR && match.entry().isKafkas() ? FAILED : code;
     }
 
     private int unknown(List<String> arguments) {
@@ -89,23 +89,23 @@ public final class Moldau {
         } else {
             console.err().println("moldau: there is no command " + noun + "; moldau --help lists them");
         }
-        return MISUSED;
+        return USAGE_ERROR;
     }
 
     // Classes and no lambdas: a class-data archive has no lambda for an interface as old as picocli's.
 
-    private record Misuse(Console console) implements IParameterExceptionHandler {
+    private record UsageErrorHandler(Console console) implements IParameterExceptionHandler {
 
         @Override
         public int handleParseException(ParameterException misuse, String[] arguments) {
             CommandLine line = misuse.getCommandLine();
             console.err().println(line.getCommandName() + ": " + decapitalized(String.valueOf(misuse.getMessage())));
             console.err().println("See " + line.getCommandName() + " --help");
-            return MISUSED;
+            return USAGE_ERROR;
         }
     }
 
-    private record Breakdown(Console console) implements IExecutionExceptionHandler {
+    private record FailureHandler(Console console) implements IExecutionExceptionHandler {
 
         @Override
         public int handleExecutionException(Exception failure, CommandLine line, ParseResult parsed) {

@@ -11,7 +11,7 @@ import io.moldau.config.ClientConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
-import io.moldau.http.Site.Place;
+import io.moldau.http.Site.Route;
 import io.moldau.report.GroupLag;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -72,17 +72,18 @@ public final class BrokerHttp implements AutoCloseable {
                 address,
                 new HostCheck(() -> names),
                 new Site(List.of(
-                        new Place(List.of("health"), true, 0, new Health(this::state)),
-                        new Place(List.of("metrics"), true, 1, query -> metrics()),
-                        new Place(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
-                        new Place(Api.PATH, false, API_THREADS, api),
-                        new Place(List.of(), false, 0, new ConsoleFiles()))));
+                        new Route(List.of("health"), true, 0, new Health(this::state)),
+                        new Route(List.of("metrics"), true, 1, query -> metrics()),
+                        new Route(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
+                        new Route(Api.PATH, false, API_THREADS, api),
+                        new Route(List.of(), false, 0, new ConsoleFiles()))));
     }
 
     /**
      * Opens the port.
      *
-     * @param advertised the configured listeners; the name of one that has none there is known when the broker has started
+     * @param advertised the configured listeners; the name of one that has none there is known when the broker has
+     *     started
      * @return null without an address in the configuration
      * @throws IOException when the address cannot be bound
      */

@@ -3,7 +3,7 @@ package io.moldau.http;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.Failure;
 import io.moldau.consumer.ConsumeException;
-import io.moldau.http.Site.Place;
+import io.moldau.http.Site.Route;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
@@ -62,7 +62,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final Site site;
     private final HostCheck hosts;
     private final Loop loop;
-    private final Map<Place, ? extends Background> threads;
+    private final Map<Route, ? extends Background> threads;
     private final PortLimits limits;
 
     private @Nullable Channel channel;
@@ -75,7 +75,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private @Nullable ScheduledFuture<?> timeout;
 
-    HttpConnection(Site site, HostCheck hosts, Loop loop, Map<Place, ? extends Background> threads, PortLimits limits) {
+    HttpConnection(Site site, HostCheck hosts, Loop loop, Map<Route, ? extends Background> threads, PortLimits limits) {
         this.site = site;
         this.hosts = hosts;
         this.loop = loop;
@@ -119,10 +119,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /** What the response takes over from its request. */
-    private record Manner(boolean keepAlive, boolean compressed) {
+    private record ResponseOptions(boolean keepAlive, boolean compressed) {
 
-        static Manner of(FullHttpRequest request) {
-            return new Manner(
+        static ResponseOptions of(FullHttpRequest request) {
+            return new ResponseOptions(
                     HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess(),
                     request.headers().containsValue(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP, true));
         }
@@ -154,23 +154,23 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private void answer(ChannelHandlerContext context, FullHttpRequest request) {
         busy = true;
         restartTimeout(context);
-        Manner manner = Manner.of(request);
+        ResponseOptions options = ResponseOptions.of(request);
         try {
             check(request);
             Query query = Query.parse(request.uri());
-            Place place = site.find(query);
-            checkHost(place, request.headers().get(HttpHeaderNames.HOST));
-            Background own = threads.get(place);
+            Route route = site.find(query);
+            checkHost(route, request.headers().get(HttpHeaderNames.HOST));
+            Background own = threads.get(route);
             if (own != null) {
                 own.run(
-                        () -> response(place, query, manner),
+                        () -> response(route, query, options),
                         loop,
-                        (response, error) -> send(context, manner, response, error));
+                        (response, error) -> send(context, options, response, error));
             } else {
-                send(context, manner, response(place, query, manner), null);
+                send(context, options, response(route, query, options), null);
             }
         } catch (HttpException e) {
-            send(context, manner, null, e);
+            send(context, options, null, e);
         }
     }
 
@@ -192,8 +192,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    private void checkHost(Place place, @Nullable String host) {
-        if (!place.isPublic() && !hosts.accepts(host)) {
+    private void checkHost(Route route, @Nullable String host) {
+        if (!route.isPublic() && !hosts.accepts(host)) {
             throw new HttpException(
                     HttpResponseStatus.MISDIRECTED_REQUEST,
                     "this broker is not known as " + host
@@ -203,18 +203,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /** Asks the resource and writes its reply, on any thread; an exception of the resource becomes a reply, too. */
-    private static FullHttpResponse response(Place place, Query query, Manner manner) {
+    private static FullHttpResponse response(Route route, Query query, ResponseOptions options) {
         try {
-            return written(place.resource().get(query), manner);
+            return written(route.resource().get(query), options);
         } catch (RuntimeException e) {
-            return written(reply(e), manner);
+            return written(reply(e), options);
         }
     }
 
-    private static FullHttpResponse written(Reply reply, Manner manner) {
+    private static FullHttpResponse written(Reply reply, ResponseOptions options) {
         ByteBuf body = Unpooled.buffer();
         try (OutputStream bytes = new ByteBufOutputStream(body);
-                OutputStream out = manner.compressed() ? new FastGzip(bytes) : bytes) {
+                OutputStream out = options.compressed() ? new FastGzip(bytes) : bytes) {
             reply.body().writeTo(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -229,7 +229,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .set("x-content-type-options", "nosniff")
                 .set("referrer-policy", "no-referrer")
                 .set("cross-origin-resource-policy", "same-origin");
-        if (manner.compressed()) {
+        if (options.compressed()) {
             response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
         }
         if (!reply.missing().isEmpty()) {
@@ -283,21 +283,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void send(
-            ChannelHandlerContext context, Manner manner, @Nullable FullHttpResponse found, @Nullable Throwable error) {
+            ChannelHandlerContext context,
+            ResponseOptions options,
+            @Nullable FullHttpResponse found,
+            @Nullable Throwable error) {
         FullHttpResponse response = found != null
                 ? found
-                : written(reply(error == null ? new IllegalStateException("no response") : error), manner);
+                : written(reply(error == null ? new IllegalStateException("no response") : error), options);
         int size = response.content().readableBytes();
         if (!limits.addPending(size)) {
             context.close();
             return;
         }
-        HttpUtil.setKeepAlive(response, manner.keepAlive());
+        HttpUtil.setKeepAlive(response, options.keepAlive());
         context.writeAndFlush(response).addListener((ChannelFutureListener) written -> {
             limits.removePending(size);
             busy = false;
             limits.answered(this);
-            if (manner.keepAlive() && written.isSuccess()) {
+            if (options.keepAlive() && written.isSuccess()) {
                 restartTimeout(context);
                 answerNext(context);
             } else {

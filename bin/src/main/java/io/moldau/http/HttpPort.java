@@ -2,7 +2,7 @@ package io.moldau.http;
 
 import io.moldau.broker.StartupException;
 import io.moldau.config.HostPort;
-import io.moldau.http.Site.Place;
+import io.moldau.http.Site.Route;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.netty.bootstrap.ServerBootstrap;
@@ -35,15 +35,15 @@ public final class HttpPort implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final int MAX_BODY_BYTES = 1 << 10;
 
-    /** For one place of the site. */
+    /** For one route of the site. */
     private static final int MAX_WAITING_REQUESTS = 64;
 
     private final NettyLoopGroup loops;
-    private final Map<Place, BackgroundThreads> threads;
+    private final Map<Route, BackgroundThreads> threads;
     private final Channel listener;
     private final HostPort address;
 
-    private HttpPort(NettyLoopGroup loops, Map<Place, BackgroundThreads> threads, Channel listener, HostPort address) {
+    private HttpPort(NettyLoopGroup loops, Map<Route, BackgroundThreads> threads, Channel listener, HostPort address) {
         this.loops = loops;
         this.threads = threads;
         this.listener = listener;
@@ -54,7 +54,7 @@ public final class HttpPort implements AutoCloseable {
      * Listens at an address.
      *
      * @param wanted port 0 takes a free one
-     * @param hosts guards the places that are not open to every name
+     * @param hosts guards the routes that are not open to every name
      * @throws IOException when the address cannot be bound
      * @throws StartupException when the host has no address
      */
@@ -64,12 +64,12 @@ public final class HttpPort implements AutoCloseable {
             throw new StartupException("moldau.http.host=" + wanted.host() + ": there is no such host");
         }
         NettyLoopGroup loops = new NettyLoopGroup("http", 1, (where, cause) -> LOG.error("defect on {}", where, cause));
-        Map<Place, BackgroundThreads> threads = site.places().stream()
-                .filter(place -> place.threads() > 0)
+        Map<Route, BackgroundThreads> threads = site.routes().stream()
+                .filter(route -> route.threads() > 0)
                 .collect(Collectors.toMap(
-                        place -> place,
-                        place -> new BackgroundThreads(
-                                "http-" + place.path().get(0), place.threads(), MAX_WAITING_REQUESTS)));
+                        route -> route,
+                        route -> new BackgroundThreads(
+                                "http-" + route.path().get(0), route.threads(), MAX_WAITING_REQUESTS)));
         PortLimits limits = new PortLimits();
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.eventLoops())

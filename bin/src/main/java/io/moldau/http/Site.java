@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Which resource answers which path. */
-record Site(List<Place> places) {
+record Site(List<Route> routes) {
 
     /**
      * A resource and where it is.
      *
-     * @param path the first parts of its addresses, {@link #ANY} for any; empty for everything that no other place has
+     * @param path the first parts of its addresses, {@link #ANY} for any; empty for everything that no other route has
      * @param isPublic whether it answers under any host name: what a page on the web may learn from it does no harm
      * @param threads how many requests it answers at the same time, on threads of its own, so that slow answers hold up
-     *     no other place; 0 when no answer waits or takes long
+     *     no other route; 0 when no answer waits or takes long
      */
-    record Place(List<String> path, boolean isPublic, int threads, Resource resource) {
+    record Route(List<String> path, boolean isPublic, int threads, Resource resource) {
 
         private boolean has(List<String> wanted) {
             return wanted.size() >= path.size()
@@ -28,13 +28,13 @@ record Site(List<Place> places) {
     static final String ANY = "*";
 
     /**
-     * The first place whose path begins the query's.
+     * The first route whose path begins the query's.
      *
      * @throws HttpException when there is none
      */
-    Place find(Query query) {
-        return places.stream()
-                .filter(place -> place.has(query.path()))
+    Route find(Query query) {
+        return routes.stream()
+                .filter(route -> route.has(query.path()))
                 .findFirst()
                 .orElseThrow(() -> HttpException.notFound("there is nothing at " + query.shown()));
     }

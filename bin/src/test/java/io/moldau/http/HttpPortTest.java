@@ -7,7 +7,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
 import io.moldau.config.SecurityProtocol;
-import io.moldau.http.Site.Place;
+import io.moldau.http.Site.Route;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.ManualScheduler;
@@ -43,20 +43,20 @@ class HttpPortTest {
                 new HostPort("localhost", 0),
                 new HostCheck(() -> Set.of("console.example")),
                 new Site(List.of(
-                        new Place(List.of("echo"), false, 1, query -> Reply.json(Map.of("path", query.path()))),
-                        new Place(
+                        new Route(List.of("echo"), false, 1, query -> Reply.json(Map.of("path", query.path()))),
+                        new Route(
                                 List.of("part"),
                                 false,
                                 1,
                                 query -> Reply.json(List.of()).without(Set.of(3))),
-                        new Place(List.of("slow", Site.ANY, "part"), false, 1, query -> {
+                        new Route(List.of("slow", Site.ANY, "part"), false, 1, query -> {
                             slow.join();
                             return Reply.json(Map.of());
                         }),
-                        new Place(List.of("unknown"), true, 1, query -> {
+                        new Route(List.of("unknown"), true, 1, query -> {
                             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic x");
                         }),
-                        new Place(List.of("broken"), false, 0, query -> {
+                        new Route(List.of("broken"), false, 0, query -> {
                             throw new IllegalStateException("a secret");
                         }))));
         wire = new Wire(port.address().port());
@@ -242,7 +242,7 @@ class HttpPortTest {
     }
 
     private static EmbeddedChannel connection(PortLimits limits) {
-        Site site = new Site(List.of(new Place(List.of("health"), true, 0, query -> Reply.json(Map.of()))));
+        Site site = new Site(List.of(new Route(List.of("health"), true, 0, query -> Reply.json(Map.of()))));
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {

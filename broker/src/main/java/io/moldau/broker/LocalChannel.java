@@ -55,7 +55,7 @@ final class LocalChannel implements BrokerChannel {
     }
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<Reach> reached) {
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
         others.probe(broker, reached);
     }
 }

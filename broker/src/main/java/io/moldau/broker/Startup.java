@@ -41,11 +41,12 @@ final class Startup {
         CompletableFuture<String> known = Steps.ask(membership::start);
         int timeoutMs = config.zooKeeper().connectionTimeoutMs();
         Loop.Timer timer = ports.home()
-                .schedule(timeoutMs, () -> known.completeExceptionally(new StartupException(silence(timeoutMs))));
+                .schedule(
+                        timeoutMs, () -> known.completeExceptionally(new StartupException(timeoutMessage(timeoutMs))));
         return known.whenComplete((id, error) -> timer.cancel());
     }
 
-    private String silence(int timeoutMs) {
+    private String timeoutMessage(int timeoutMs) {
         String after = " does not answer within " + timeoutMs + " ms: ";
         return config.zooKeeper().embedded()
                 ? "the embedded ZooKeeper" + after + "is the machine overloaded?"

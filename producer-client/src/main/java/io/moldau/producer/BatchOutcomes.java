@@ -2,7 +2,7 @@ package io.moldau.producer;
 
 import io.moldau.config.ProducerConfig;
 import io.moldau.producer.ProduceException.Reason;
-import io.moldau.producer.ProducerBatch.Fate;
+import io.moldau.producer.ProducerBatch.WriteStatus;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.Compression;
@@ -87,7 +87,7 @@ final class BatchOutcomes {
         cluster.refresh(queue.partition().topic());
         ProduceException cause = new ProduceException(
                 Reason.TIMED_OUT, batch + " got no answer: " + why, ErrorCode.NETWORK_EXCEPTION, null);
-        retry(queue, batch, Fate.UNCERTAIN, cause);
+        retry(queue, batch, WriteStatus.UNCERTAIN, cause);
     }
 
     /** Fails a batch for which a retry would not help. */
@@ -129,7 +129,7 @@ final class BatchOutcomes {
             LOG.info("{}: leader answered {}; numbering anew", batch, answer.error());
             queue.sequences().breakOff();
         }
-        retry(queue, batch, Fate.NOT_WRITTEN, refusal(batch, answer));
+        retry(queue, batch, WriteStatus.NOT_WRITTEN, refusal(batch, answer));
     }
 
     /**
@@ -137,7 +137,7 @@ final class BatchOutcomes {
      * between.
      */
     private void tooLarge(PartitionQueue queue, ProducerBatch batch, Cluster.Answer answer) {
-        if (batch.hasSequence() && batch.fateBeforeAttempt() == Fate.UNCERTAIN) {
+        if (batch.hasSequence() && batch.statusBeforeAttempt() == WriteStatus.UNCERTAIN) {
             String what = batch + " is too large now, and an earlier attempt may have stored it";
             failBatch(queue, batch, new ProduceException(Reason.TIMED_OUT, what, answer.error(), null));
             return;
@@ -159,18 +159,18 @@ final class BatchOutcomes {
         }
         cluster.refresh(queue.partition().topic());
         // A refusal says nothing about earlier attempts, which another leader may have written.
-        Fate fate = isBeforeAppend(answer.error()) ? batch.fateBeforeAttempt() : Fate.UNCERTAIN;
-        retry(queue, batch, fate, refusal(batch, answer));
+        WriteStatus writeStatus = isBeforeAppend(answer.error()) ? batch.statusBeforeAttempt() : WriteStatus.UNCERTAIN;
+        retry(queue, batch, writeStatus, refusal(batch, answer));
     }
 
-    private void retry(PartitionQueue queue, ProducerBatch batch, Fate fate, ProduceException cause) {
+    private void retry(PartitionQueue queue, ProducerBatch batch, WriteStatus writeStatus, ProduceException cause) {
         if (batch.isDone() || batch.attempts() > config.retries()) {
             failBatch(queue, batch, cause);
             return;
         }
         LOG.debug("Repeating {}: {}", batch, cause.getMessage());
         metrics.retried(batch);
-        batch.failedAttempt(fate, clock.monotonicMs() + backoffMs.applyAsLong(batch.attempts()));
+        batch.failedAttempt(writeStatus, clock.monotonicMs() + backoffMs.applyAsLong(batch.attempts()));
         queue.putBack(batch);
     }
 

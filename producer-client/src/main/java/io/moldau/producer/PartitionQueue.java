@@ -1,6 +1,6 @@
 package io.moldau.producer;
 
-import io.moldau.producer.ProducerBatch.Fate;
+import io.moldau.producer.ProducerBatch.WriteStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.RecordBatchBuilder;
@@ -221,13 +221,13 @@ final class PartitionQueue {
             ids.renew(id.producerId());
             return false;
         }
-        waiting.values().forEach(ProducerBatch::unnumber);
+        waiting.values().forEach(ProducerBatch::clearSequence);
         return true;
     }
 
     private @Nullable ProducerBatch firstUncertain() {
         for (ProducerBatch batch : waiting.values()) {
-            if (batch.fate() == Fate.UNCERTAIN) {
+            if (batch.writeStatus() == WriteStatus.UNCERTAIN) {
                 return batch;
             }
         }

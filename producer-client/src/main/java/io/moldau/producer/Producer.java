@@ -43,7 +43,7 @@ public final class Producer<K, V> implements AutoCloseable {
     private final Sender sender;
     private final RecordQueue queue;
     private final Runnable onClosed;
-    private final @Nullable TransactionCalls calls;
+    private final @Nullable BlockingCalls calls;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Completes when every record has completed; after that the loop may stop, and with it the tasks posted to it. */
@@ -78,7 +78,7 @@ public final class Producer<K, V> implements AutoCloseable {
         Transactions transactions = sender.transactions();
         this.calls = transactions == null
                 ? null
-                : new TransactionCalls(transactions, loop, queue::drainAll, config.maxBlockMs());
+                : new BlockingCalls(transactions, loop, queue::drainAll, config.maxBlockMs());
     }
 
     /**
@@ -220,7 +220,7 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /** The calls that wait for a step of a transaction. */
-    TransactionCalls transactionCalls() {
+    BlockingCalls transactionCalls() {
         assertMayWait();
         if (calls == null) {
             throw new IllegalStateException("the producer has no transactions: set transactional.id");

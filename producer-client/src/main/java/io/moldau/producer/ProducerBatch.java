@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ProducerBatch {
 
     /** Whether earlier attempts may have written the batch. */
-    enum Fate {
+    enum WriteStatus {
         /** The batch is not in the log: it was never sent, or was refused. It may get new sequence numbers. */
         NOT_WRITTEN,
         /** The batch may be in the log: only a retry with the same sequence numbers can avoid a duplicate. */
@@ -36,8 +36,8 @@ final class ProducerBatch {
     private final boolean transactional;
     private @Nullable ByteBuffer bytes;
     private boolean closed;
-    private Fate fate = Fate.NOT_WRITTEN;
-    private Fate fateBeforeAttempt = Fate.NOT_WRITTEN;
+    private WriteStatus writeStatus = WriteStatus.NOT_WRITTEN;
+    private WriteStatus statusBeforeAttempt = WriteStatus.NOT_WRITTEN;
     private int sequence = RecordBatch.NO_SEQUENCE;
     private int attempts;
     private long sendNumber;
@@ -144,12 +144,12 @@ final class ProducerBatch {
     }
 
     /** Removes the sequence numbers; the next attempt sets new ones. */
-    void unnumber() {
+    void clearSequence() {
         sequence = RecordBatch.NO_SEQUENCE;
     }
 
-    Fate fate() {
-        return fate;
+    WriteStatus writeStatus() {
+        return writeStatus;
     }
 
     long sendNumber() {
@@ -164,18 +164,18 @@ final class ProducerBatch {
     void sent(long number) {
         attempts++;
         sendNumber = number;
-        fateBeforeAttempt = fate;
-        fate = Fate.UNCERTAIN;
+        statusBeforeAttempt = writeStatus;
+        writeStatus = WriteStatus.UNCERTAIN;
     }
 
     /** The fate before the last attempt: it still holds if that attempt wrote nothing. */
-    Fate fateBeforeAttempt() {
-        return fateBeforeAttempt;
+    WriteStatus statusBeforeAttempt() {
+        return statusBeforeAttempt;
     }
 
     /** Records a failed attempt before a retry. */
-    void failedAttempt(Fate newFate, long retryAtMs) {
-        this.fate = newFate;
+    void failedAttempt(WriteStatus status, long retryAtMs) {
+        this.writeStatus = status;
         this.retryAtMs = retryAtMs;
     }
 

@@ -115,7 +115,7 @@ final class Sender implements Transactions.Records {
         accumulator.dropIdle();
         wakeBy(nextEventMs(nowMs));
         if (transactions != null) {
-            transactions.review();
+            transactions.onInFlightChanged();
         }
     }
 
@@ -209,14 +209,14 @@ final class Sender implements Transactions.Records {
 
     /** The queue's next batch if it is ready to be sent. */
     private @Nullable ProducerBatch sendable(PartitionQueue queue, long nowMs) {
-        if (!queue.hasWaiting() || !isNumberable(queue)) {
+        if (!queue.hasWaiting() || !canAssignSequence(queue)) {
             return null;
         }
         ProducerBatch batch = queue.next(config.maxInFlightRequests());
         return batch != null && readyAtMs(queue, batch) <= nowMs ? batch : null;
     }
 
-    private boolean isNumberable(PartitionQueue queue) {
+    private boolean canAssignSequence(PartitionQueue queue) {
         if (!config.idempotent()) {
             return true;
         }
@@ -243,13 +243,13 @@ final class Sender implements Transactions.Records {
             requestsInFlight.merge(request.leader(), -1, Integer::sum);
             metrics.settled();
             if (!ended) {
-                settle(request, outcome);
+                onOutcome(request, outcome);
                 run();
             }
         });
     }
 
-    private void settle(LeaderRequest request, Outcome outcome) {
+    private void onOutcome(LeaderRequest request, Outcome outcome) {
         Map<TopicPartition, Answer> answers = new HashMap<>();
         if (outcome instanceof Cluster.Answered answered) {
             answered.answers().forEach(answer -> answers.put(answer.partition(), answer));

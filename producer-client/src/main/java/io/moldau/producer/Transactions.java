@@ -56,8 +56,8 @@ final class Transactions {
     private final TransactionCoordinator coordinator;
     private final Records records;
     private final Loop loop;
-    private final RepeatedRequests requests;
-    private final Participants participants;
+    private final RetryingRequests requests;
+    private final TransactionParticipants participants;
     private Phase phase = Phase.NEW;
     private @Nullable Assigned id;
 
@@ -75,8 +75,9 @@ final class Transactions {
         this.coordinator = coordinator;
         this.records = records;
         this.loop = loop;
-        this.requests = new RepeatedRequests(loop, backoffMs);
-        this.participants = new Participants(coordinator, requests, this::isActive, this::fail, records::run);
+        this.requests = new RetryingRequests(loop, backoffMs);
+        this.participants =
+                new TransactionParticipants(coordinator, requests, this::isActive, this::fail, records::run);
     }
 
     /** Gets a producer id; the coordinator then refuses every earlier producer with the same transactional id. */
@@ -165,7 +166,7 @@ final class Transactions {
         step = committed;
         CompletableFuture<?> unused = records.flush().thenRun(() -> {
             onSettled = () -> endCommit(committed);
-            review();
+            onInFlightChanged();
         });
         return committed;
     }
@@ -229,12 +230,12 @@ final class Transactions {
                 });
             }
         };
-        review();
+        onInFlightChanged();
         return aborted;
     }
 
     /** To be called after each change of what is in flight. */
-    void review() {
+    void onInFlightChanged() {
         Runnable next = onSettled;
         if (next != null && participants.isSettled() && !records.isInFlight()) {
             onSettled = null;

@@ -58,13 +58,13 @@ public final class ClusterHealth implements Callable<Integer> {
     @Override
     public Integer call() {
         try (Admin admin = admins.apply(cluster.properties(console))) {
-            HealthReport report = look(admin);
+            HealthReport report = examine(admin);
             print(report);
             while ((watch || exitWhenHealthy)
                     && !(exitWhenHealthy && report.verdict() == HealthReport.Verdict.HEALTHY)
                     && !console.out().checkError()) {
                 pause.of(INTERVAL);
-                HealthReport next = look(admin);
+                HealthReport next = examine(admin);
                 if (!next.equals(report)) {
                     print(next);
                 }
@@ -74,7 +74,7 @@ public final class ClusterHealth implements Callable<Integer> {
         }
     }
 
-    private HealthReport look(Admin admin) {
+    private HealthReport examine(Admin admin) {
         return HealthReport.of(admin, clock, pause, gap -> console.err().println("moldau: " + gap));
     }
 

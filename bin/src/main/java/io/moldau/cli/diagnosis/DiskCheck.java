@@ -118,7 +118,7 @@ enum DiskCheck implements Check {
 
     /** The size at which a log stops to grow, as retention deletes whole segments. */
     private static double finalSize(TopicPartition name, long bytesPerHour, Facts facts) {
-        Settings settings = facts.settings();
+        ClusterSettings settings = facts.settings();
         String topic = name.topic();
         if (!settings.ofTopic(topic, "cleanup.policy", "delete").contains("delete")) {
             return 0;

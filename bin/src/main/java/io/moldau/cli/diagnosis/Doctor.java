@@ -82,13 +82,13 @@ public final class Doctor implements Callable<Integer> {
     @Override
     public Integer call() {
         try (Admin admin = admins.apply(cluster.properties(console))) {
-            Survey survey = new Survey(admin, clock, pause);
-            Facts facts = survey.surveyAll(isRemote(cluster.bootstrap(console)));
+            FactCollector collector = new FactCollector(admin, clock, pause);
+            Facts facts = collector.collectAll(isRemote(cluster.bootstrap(console)));
             ZooKeeperFacts nodes = zooKeeper == null ? null : ZooKeeperReader.read(zooKeeper, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
             List<Finding> findings = Check.examine(facts.with(nodes, machine), CHECKS);
-            survey.gaps().forEach(gap -> console.err().println("moldau: " + gap));
-            print(facts, findings, survey.gaps());
+            collector.gaps().forEach(gap -> console.err().println("moldau: " + gap));
+            print(facts, findings, collector.gaps());
             return findings.isEmpty() ? 0 : 1;
         }
     }

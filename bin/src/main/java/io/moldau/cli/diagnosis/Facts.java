@@ -38,7 +38,7 @@ public record Facts(
         Map<TopicPartition, Reassignment> reassignments,
         List<Copying> copying,
         List<LogDirDescription> directories,
-        Settings settings,
+        ClusterSettings settings,
         boolean remote,
         Map<TopicPartition, Long> bytesPerHour,
         List<TopicPartition> future,
@@ -54,7 +54,7 @@ public record Facts(
             Map<TopicPartition, Reassignment> reassignments,
             List<Copying> copying,
             List<LogDirDescription> directories,
-            Settings settings) {
+            ClusterSettings settings) {
         return new Facts(
                 now,
                 cluster,

@@ -55,11 +55,11 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
      * @param gaps receives what could not be examined, one line for each
      */
     public static HealthReport of(Admin admin, InstantSource clock, Pause pause, Consumer<String> gaps) {
-        Survey survey = new Survey(admin, clock, pause);
+        FactCollector collector = new FactCollector(admin, clock, pause);
         try {
-            Facts facts = survey.survey(Set.of("min.insync.replicas"));
+            Facts facts = collector.collect(Set.of("min.insync.replicas"));
             List<Finding> findings = Check.examine(facts, CHECKS);
-            survey.gaps().forEach(gaps);
+            collector.gaps().forEach(gaps);
             Verdict verdict = findings.isEmpty()
                     ? Verdict.HEALTHY
                     : findings.get(0).severity() == Severity.BROKEN ? Verdict.BROKEN : Verdict.DEGRADED;

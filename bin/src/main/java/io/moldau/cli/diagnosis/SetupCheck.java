@@ -8,7 +8,7 @@ import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Versions;
 import io.moldau.admin.TopicDescription;
 import io.moldau.cli.Untrusted;
-import io.moldau.cli.diagnosis.Settings.Throttle;
+import io.moldau.cli.diagnosis.ClusterSettings.Throttle;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

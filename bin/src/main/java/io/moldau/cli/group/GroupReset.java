@@ -71,7 +71,7 @@ public final class GroupReset extends AdminCommand {
         OffsetReset reset = OffsetReset.plan(admin, name, topics, target);
         Listing listing = new Listing("topic", "partition", "committed", "asked", "new_offset");
         for (NewOffset each : reset.offsets()) {
-            LogState log = each.log();
+            ResetRange log = each.log();
             TopicPartition partition = log.partition();
             listing.row(partition.topic(), partition.partition(), log.committed(), each.asked(), each.offset());
             if (each.offset() != each.asked()) {

@@ -27,7 +27,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
      *
      * @param asked the offset that the user asked for, which may be outside the log
      */
-    public record NewOffset(LogState log, long asked) {
+    public record NewOffset(ResetRange log, long asked) {
 
         /** The nearest offset in the log. */
         public long offset() {
@@ -49,7 +49,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
         if (group.isDead() && topics.isEmpty()) {
             throw GroupFinder.missing(admin, name);
         }
-        List<LogState> logs = logs(admin, name, topics);
+        List<ResetRange> logs = logs(admin, name, topics);
         Map<TopicPartition, Long> asked = target.offsets(logs, admin.logs());
         return new OffsetReset(
                 name,
@@ -59,7 +59,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                         .toList());
     }
 
-    private static List<LogState> logs(Admin admin, String name, List<String> topics) {
+    private static List<ResetRange> logs(Admin admin, String name, List<String> topics) {
         Map<TopicPartition, Long> committed =
                 ClusterOptions.await(admin.groups().committed(name));
         Collection<TopicPartition> partitions = new TreeSet<>(committed.keySet());
@@ -83,7 +83,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                         throw new Failure(partition + " does not exist or has no leader: choose other "
                                 + "partitions with --topic");
                     }
-                    return new LogState(partition, committed.get(partition), start, end);
+                    return new ResetRange(partition, committed.get(partition), start, end);
                 })
                 .toList();
     }

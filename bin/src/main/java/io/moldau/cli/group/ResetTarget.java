@@ -25,28 +25,28 @@ public sealed interface ResetTarget {
     Pattern AGO = Pattern.compile("(\\d{1,9})([smhd])");
 
     /** The offset of this position in each partition, possibly outside of its log. */
-    Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin);
+    Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin);
 
     /** The oldest record. */
     record Earliest() implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
-            return each(logs, LogState::start);
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
+            return each(logs, ResetRange::start);
         }
     }
 
     /** The log end offset. */
     record Latest() implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
-            return each(logs, LogState::end);
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
+            return each(logs, ResetRange::end);
         }
     }
 
     /** The committed offset; the log end offset where the group has none. */
     record Current() implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             return each(logs, log -> log.committed() == null ? log.end() : log.committed());
         }
     }
@@ -54,7 +54,7 @@ public sealed interface ResetTarget {
     /** This offset. */
     record AtOffset(long offset) implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             return each(logs, log -> offset);
         }
     }
@@ -62,7 +62,7 @@ public sealed interface ResetTarget {
     /** An offset for each partition; the log end offset of any other. */
     record Chosen(Map<TopicPartition, Long> chosen) implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             return chosen;
         }
     }
@@ -70,9 +70,9 @@ public sealed interface ResetTarget {
     /** The first record with this timestamp or a later one; the log end offset where there is none. */
     record AtTime(Instant time) implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             Map<TopicPartition, Long> found = ClusterOptions.await(
-                    admin.offsetsAt(logs.stream().map(LogState::partition).toList(), time.toEpochMilli()));
+                    admin.offsetsAt(logs.stream().map(ResetRange::partition).toList(), time.toEpochMilli()));
             return each(logs, log -> found.getOrDefault(log.partition(), log.end()));
         }
     }
@@ -80,7 +80,7 @@ public sealed interface ResetTarget {
     /** This many offsets after the committed one, or before it when negative. */
     record ShiftBy(long count) implements ResetTarget {
         @Override
-        public Map<TopicPartition, Long> offsets(List<LogState> logs, LogAdmin admin) {
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             return each(logs, log -> {
                 if (log.committed() == null) {
                     throw new Failure("the group has no committed offset in " + log.partition() + ": use --to");
@@ -90,9 +90,9 @@ public sealed interface ResetTarget {
         }
     }
 
-    private static Map<TopicPartition, Long> each(List<LogState> logs, ToLongFunction<LogState> offset) {
+    private static Map<TopicPartition, Long> each(List<ResetRange> logs, ToLongFunction<ResetRange> offset) {
         return logs.stream()
-                .collect(Collectors.toMap(LogState::partition, offset::applyAsLong, (a, b) -> b, HashMap::new));
+                .collect(Collectors.toMap(ResetRange::partition, offset::applyAsLong, (a, b) -> b, HashMap::new));
     }
 
     /**

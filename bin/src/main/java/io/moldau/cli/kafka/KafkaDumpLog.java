@@ -134,7 +134,7 @@ public final class KafkaDumpLog implements Callable<Integer> {
     }
 
     private boolean checkIndex(Path file, FileDisk disk, String name, String log) throws IOException {
-        IndexCheck check = new IndexCheck(console.err());
+        IndexVerifier check = new IndexVerifier(console.err());
         new FileDump(disk, name, check).run(0, 0, false);
         if (sanityCheck) {
             console.out()

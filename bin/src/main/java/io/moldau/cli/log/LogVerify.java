@@ -1,6 +1,6 @@
 package io.moldau.cli.log;
 
-import io.moldau.broker.log.checkpoint.RunEnd;
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
@@ -89,7 +89,7 @@ public final class LogVerify implements Callable<Integer> {
 
     private int verify(Path directory, List<TopicPartition> partitions) throws IOException {
         Disk disk = FileDisk.at(directory);
-        RunEnd lastRun = ShutdownMarker.read(disk).endOfLastRun(BootId.read("unknown"));
+        LastShutdown lastRun = ShutdownMarker.read(disk).endOfLastRun(BootId.read("unknown"));
         var check = new PartitionCheck(new LogDir(disk, failure -> {}), lastRun);
         int damages = 0;
         for (TopicPartition partition : partitions) {

@@ -65,7 +65,7 @@ abstract class BrokerPlanCommand extends AdminCommand {
             console.err().println("This is a dry run: " + plan.summary() + "; --execute begins.");
         }
         if (execute) {
-            Mover mover = new Mover(admin, console.err(), clock, pause);
+            PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
             mover.removeLeftovers();
             if (mover.run(plan, moving, options)) {
                 console.err().println(done(broker));

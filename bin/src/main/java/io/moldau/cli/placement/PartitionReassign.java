@@ -101,7 +101,7 @@ public final class PartitionReassign extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        Mover mover = new Mover(admin, console.err(), clock, pause);
+        PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
         if (action.list) {
             list(admin, console);
             mover.removeLeftovers();

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
  *
  * @param max the number of records after which to stop
  * @param exit whether to stop at the log end offsets at the time of the assignment
- * @param patience how long to wait for the next record
+ * @param idleTimeout how long to wait for the next record
  */
 public record GroupCopy(
-        Console console, GroupReader reader, Consumer<Incoming> printer, long max, boolean exit, Duration patience) {
+        Console console, GroupReader reader, Consumer<Incoming> printer, long max, boolean exit, Duration idleTimeout) {
 
     /** Returns the number of printed records. */
     public long run() {
@@ -28,9 +28,9 @@ public record GroupCopy(
 
     private long copy(StopRequest stop) {
         long printed = 0;
-        Progress progress = new Progress(patience);
-        while (!stop.isMade() && printed < max && !progress.isOver() && !(exit && reader.isAtEnd())) {
-            List<Incoming> records = reader.poll(progress.poll());
+        IdleTimer idleTimer = new IdleTimer(idleTimeout);
+        while (!stop.isMade() && printed < max && !idleTimer.isOver() && !(exit && reader.isAtEnd())) {
+            List<Incoming> records = reader.poll(idleTimer.poll());
             List<Incoming> wanted = records.subList(0, (int) Math.min(records.size(), max - printed));
             wanted.forEach(printer);
             printed += wanted.size();
@@ -40,7 +40,7 @@ public record GroupCopy(
             }
             if (!wanted.isEmpty()) {
                 reader.commit(wanted);
-                progress.advance();
+                idleTimer.advance();
             }
         }
         return printed;

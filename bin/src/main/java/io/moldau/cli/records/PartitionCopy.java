@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * @param ends the offsets at which to stop, by partition; empty to wait for more records
  * @param max the number of records after which to stop
- * @param patience how long to wait for the next record
+ * @param idleTimeout how long to wait for the next record
  */
 public record PartitionCopy(
         Console console,
@@ -20,7 +20,7 @@ public record PartitionCopy(
         Consumer<Incoming> printer,
         Map<Integer, Long> ends,
         long max,
-        Duration patience) {
+        Duration idleTimeout) {
 
     /** The patience that does not end. */
     public static final Duration FOREVER = Duration.ofDays(10_000);
@@ -28,14 +28,14 @@ public record PartitionCopy(
     /** Returns the number of printed records. */
     public long run() {
         long printed = 0;
-        Progress progress = new Progress(patience);
-        while (printed < max && !progress.isOver() && !isAtEnd()) {
-            for (Incoming record : reader.poll(progress.poll())) {
+        IdleTimer idleTimer = new IdleTimer(idleTimeout);
+        while (printed < max && !idleTimer.isOver() && !isAtEnd()) {
+            for (Incoming record : reader.poll(idleTimer.poll())) {
                 boolean wanted = ends.isEmpty() || record.offset() < ends.getOrDefault(record.partition(), 0L);
                 if (wanted && printed < max) {
                     printer.accept(record);
                     printed++;
-                    progress.advance();
+                    idleTimer.advance();
                 }
             }
             if (console.out().checkError()) {

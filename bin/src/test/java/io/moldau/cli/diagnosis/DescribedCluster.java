@@ -127,7 +127,7 @@ final class DescribedCluster {
                 reassignments,
                 copying,
                 directories,
-                new Settings(topicSettings, brokerSettings),
+                new ClusterSettings(topicSettings, brokerSettings),
                 remote,
                 bytesPerHour,
                 future,

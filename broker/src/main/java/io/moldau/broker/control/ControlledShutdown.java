@@ -65,10 +65,10 @@ public final class ControlledShutdown {
     }
 
     private void attempt(int left, Runnable done) {
-        replicas.handOver(HAND_OVER_MS, () -> ask(left, done));
+        replicas.handOver(HAND_OVER_MS, () -> sendRequest(left, done));
     }
 
-    private void ask(int left, Runnable done) {
+    private void sendRequest(int left, Runnable done) {
         ControlledShutdownRequest request = ControlledShutdownRequest.builder()
                 .brokerId(brokerId)
                 .brokerEpoch(brokerEpoch.getAsLong())

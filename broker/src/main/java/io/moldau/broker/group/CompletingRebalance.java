@@ -8,7 +8,7 @@ import java.util.Map;
  * The members have received the new generation. The group waits for the leader's assignments, and then until every
  * in-sync replica has them.
  */
-final class CompletingRebalance extends GroupPhase {
+final class CompletingRebalance extends GroupState {
 
     private static final byte[] NO_ASSIGNMENT = {};
 
@@ -67,7 +67,7 @@ final class CompletingRebalance extends GroupPhase {
      */
     private void store(Map<String, byte[]> assignments) {
         group.store(assignments, error -> {
-            if (group.phase() != this) {
+            if (group.state() != this) {
                 // Another rebalance has begun, and has answered the members.
                 return;
             }

@@ -4,7 +4,7 @@ package io.moldau.broker.group;
  * The group was deleted, or this broker no longer coordinates it. Callbacks that arrive later find this state and do
  * nothing.
  */
-final class Dead extends GroupPhase {
+final class Dead extends GroupState {
 
     static final String NAME = "Dead";
 

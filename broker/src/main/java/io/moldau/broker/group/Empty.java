@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The group has no members. It stays in memory until the log has this state and no client is about to join. */
-final class Empty extends GroupPhase {
+final class Empty extends GroupState {
 
     static final String NAME = "Empty";
 
@@ -48,7 +48,7 @@ final class Empty extends GroupPhase {
     }
 
     private boolean isStored() {
-        StoredGroup stored = context.state().group(group.id());
+        StoredGroup stored = context.stored().group(group.id());
         int generation = group.generation().number();
         return generation == 0 || (stored != null && stored.generation() == generation && stored.isEmpty());
     }

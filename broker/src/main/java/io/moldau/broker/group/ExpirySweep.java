@@ -42,13 +42,13 @@ final class ExpirySweep {
 
     private void sweep() {
         groups.all().forEach(group -> {
-            if (group.phase() instanceof Empty empty) {
+            if (group.state() instanceof Empty empty) {
                 empty.store();
             }
         });
         long nowMs = context.clock().wallMs();
         walk(
-                context.state().groupIds().iterator(),
+                context.stored().groupIds().iterator(),
                 GroupMetric.OFFSETS_EXPIRED,
                 id -> expiry.expired(id, nowMs),
                 this::start);
@@ -57,7 +57,7 @@ final class ExpirySweep {
     /** Deletes all offsets of deleted topics. */
     void deleteOffsetsOf(Collection<String> topics) {
         walk(
-                context.state().groupIds().iterator(),
+                context.stored().groupIds().iterator(),
                 GroupMetric.OFFSETS_DELETED,
                 id -> expiry.ofTopics(id, topics),
                 () -> {});

@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group of the classic protocol: its members, its generation and its {@linkplain GroupPhase state}. The state
+ * One group of the classic protocol: its members, its generation and its {@linkplain GroupState state}. The state
  * handles the requests of clients. Owned by the partition's loop.
  *
- * <p>A group without members is not kept in memory: the {@linkplain io.moldau.broker.group.record.GroupState log} has
+ * <p>A group without members is not kept in memory: the {@linkplain io.moldau.broker.group.record.StoredGroups log} has
  * all of it, and the next client that joins continues from there.
  */
 final class Group implements Sessions.Listener {
@@ -37,7 +37,7 @@ final class Group implements Sessions.Listener {
     private final Sessions sessions;
     private final Consumer<Group> onUnload;
 
-    private GroupPhase phase;
+    private GroupState state;
 
     /** Changes just before the state becomes {@link CompletingRebalance} or {@link Empty}. */
     private Generation generation = Generation.NONE;
@@ -52,15 +52,15 @@ final class Group implements Sessions.Listener {
             String id,
             @Nullable StoredGroup stored,
             ShardContext context,
-            PendingMembers.Allowance allowance,
+            PendingMembers.Budget budget,
             Consumer<Group> onUnload) {
         this.id = id;
         this.context = context;
-        this.pending = new PendingMembers(allowance);
+        this.pending = new PendingMembers(budget);
         this.pendingSyncs = new PendingSyncs(context, this::onLateSyncs);
         this.sessions = new Sessions(context, members, pending, this);
         this.onUnload = onUnload;
-        this.phase = new Empty(this);
+        this.state = new Empty(this);
         if (stored != null) {
             restore(stored);
         }
@@ -74,11 +74,11 @@ final class Group implements Sessions.Listener {
         if (members.isEmpty()) {
             return;
         }
-        phase = new Stable(this);
+        state = new Stable(this);
         // This coordinator has received no heartbeats yet, so all sessions start now.
         members.all().forEach(sessions::renew);
         if (members.size() > context.config().maxSize()) {
-            phase.rebalance("more members than group.max.size");
+            state.rebalance("more members than group.max.size");
         }
     }
 
@@ -90,8 +90,8 @@ final class Group implements Sessions.Listener {
         return context;
     }
 
-    GroupPhase phase() {
-        return phase;
+    GroupState state() {
+        return state;
     }
 
     Generation generation() {
@@ -115,24 +115,24 @@ final class Group implements Sessions.Listener {
     }
 
     /** Changes the state. The new state may change it again before this method returns. */
-    void become(GroupPhase next, String reason) {
+    void become(GroupState next, String reason) {
         LOG.info(
                 "{}: group {} generation {}: {} -> {}: {}",
                 context.partition(),
                 LogSafe.safe(id),
                 generation.number(),
-                phase.name(),
+                state.name(),
                 next.name(),
                 reason);
-        phase.end();
-        phase = next;
+        state.end();
+        state = next;
         next.begin();
     }
 
     /** Ends the group on this broker, and answers every parked request with the reason. */
     void becomeDead(ErrorCode reason) {
-        phase.end();
-        phase = new Dead(this);
+        state.end();
+        state = new Dead(this);
         sessions.stop();
         pending.clear();
         pendingSyncs.clear();
@@ -163,7 +163,7 @@ final class Group implements Sessions.Listener {
     /** Adds a member, which waits for the next generation. */
     void add(String memberId, JoinCall call) {
         pending.remove(memberId);
-        if (phase instanceof PreparingRebalance preparing) {
+        if (state instanceof PreparingRebalance preparing) {
             preparing.onNewMember();
         }
         if (members.isEmpty()) {
@@ -174,7 +174,7 @@ final class Group implements Sessions.Listener {
         members.park(member, call);
         member.renewUntil(context.nowMs() + NEW_MEMBER_TIMEOUT_MS);
         sessions.watch(member.deadlineMs());
-        phase.rebalance("a member joins, " + LogSafe.reason(call.request().reason()));
+        state.rebalance("a member joins, " + LogSafe.reason(call.request().reason()));
     }
 
     /**
@@ -190,13 +190,13 @@ final class Group implements Sessions.Listener {
         members.replace(former, member);
         members.park(member, call);
         sessions.renew(member);
-        phase.restarted(member, call, former.id(), formerLeader == null ? "" : formerLeader);
+        state.restarted(member, call, former.id(), formerLeader == null ? "" : formerLeader);
     }
 
     /** Removes a member, and makes the others join again. */
     void remove(Member member, String reason) {
         drop(member, reason);
-        phase.rebalance("a member was removed");
+        state.rebalance("a member was removed");
     }
 
     /** Removes a member. Its parked requests, and all later ones, receive UNKNOWN_MEMBER_ID. */
@@ -245,7 +245,7 @@ final class Group implements Sessions.Listener {
 
     private void onLateSyncs(List<String> memberIds) {
         memberIds.forEach(id -> drop(members.get(id), "it sent no SyncGroup within the rebalance timeout"));
-        phase.rebalance("members were removed");
+        state.rebalance("members were removed");
     }
 
     @Override
@@ -255,6 +255,6 @@ final class Group implements Sessions.Listener {
 
     @Override
     public void onPendingExpired() {
-        phase.maybeAdvance();
+        state.maybeAdvance();
     }
 }

@@ -5,7 +5,7 @@ import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.RecordFormat;
 import io.moldau.broker.group.record.GroupRecord;
 import io.moldau.broker.group.record.GroupRecordFormat;
-import io.moldau.broker.group.record.GroupState;
+import io.moldau.broker.group.record.StoredGroups;
 import io.moldau.config.GroupConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The group coordinators, whose logs are the partitions of {@code __consumer_offsets}. Immutable; any thread. */
-public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, GroupState, GroupShard> {
+public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, StoredGroups, GroupShard> {
 
     public static final String TOPIC = "__consumer_offsets";
 
@@ -52,12 +52,12 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     }
 
     @Override
-    public GroupState emptyState() {
-        return new GroupState();
+    public StoredGroups emptyState() {
+        return new StoredGroups();
     }
 
     @Override
-    public GroupShard begin(TopicPartition partition, GroupState state, Journal<GroupRecord> journal, Loop loop) {
+    public GroupShard begin(TopicPartition partition, StoredGroups state, Journal<GroupRecord> journal, Loop loop) {
         loop.assertOnLoop();
         GroupShard shard = new GroupShard(
                 new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics));

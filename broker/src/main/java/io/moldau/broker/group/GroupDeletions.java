@@ -41,13 +41,13 @@ final class GroupDeletions {
             return;
         }
         Group group = groups.find(id);
-        if (group == null && !context.state().contains(id)) {
+        if (group == null && !context.stored().contains(id)) {
             reply.accept(ErrorCode.GROUP_ID_NOT_FOUND);
             return;
         }
         LOG.info("{}: deletes group {}", context.partition(), LogSafe.safe(id));
         delete(tombstones(id), error -> reply.accept(GroupErrors.ofStoring(error)));
-        if (group != null && !context.state().contains(id)) {
+        if (group != null && !context.stored().contains(id)) {
             // A pending member is no member yet; it will join a new group.
             groups.delete(group);
         }
@@ -61,12 +61,12 @@ final class GroupDeletions {
     /** The tombstones of a group's offsets and then of the group, which exists as long as it has offsets. */
     private List<GroupRecord> tombstones(String id) {
         List<GroupRecord> records = new ArrayList<>();
-        context.state()
+        context.stored()
                 .offsets(id)
                 .topics()
                 .forEach((topic, offsets) ->
                         offsets.keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition))));
-        if (context.state().group(id) != null) {
+        if (context.stored().group(id) != null) {
             records.add(new GroupTombstone(id));
         }
         return records;
@@ -75,7 +75,7 @@ final class GroupDeletions {
     /** Deletes offsets of topics that no member consumes; a group without members is deleted with its last offset. */
     void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
         String id = request.groupId();
-        if (groups.find(id) == null && !context.state().contains(id)) {
+        if (groups.find(id) == null && !context.stored().contains(id)) {
             reply.accept(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
             return;
         }
@@ -86,7 +86,7 @@ final class GroupDeletions {
         }
         Set<String> subscribed = group == null ? Set.of() : group.generation().subscribedTopics();
         List<GroupRecord> records = new ArrayList<>();
-        OffsetTable table = context.state().offsets(id);
+        OffsetTable table = context.stored().offsets(id);
         for (OffsetDeleteRequestTopic topic : request.topics()) {
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
                 boolean exists = table.get(topic.name(), partition.partitionIndex()) != null;

@@ -76,12 +76,12 @@ final class GroupOffsets {
         }
         Group group = groups.find(request.groupId());
         if (group != null) {
-            return group.phase().commit(request, inTransaction);
+            return group.state().commit(request, inTransaction);
         }
         if (request.generationIdOrMemberEpoch() < 0) {
             return ErrorCode.NONE;
         }
-        return inTransaction || context.state().contains(request.groupId())
+        return inTransaction || context.stored().contains(request.groupId())
                 ? ErrorCode.UNKNOWN_MEMBER_ID
                 : ErrorCode.ILLEGAL_GENERATION;
     }
@@ -144,7 +144,7 @@ final class GroupOffsets {
      *     (KIP-447)
      */
     void fetch(OffsetFetchRequestGroup request, boolean requireStable, Consumer<OffsetFetchResponseGroup> reply) {
-        OffsetTable table = context.state().offsets(request.groupId());
+        OffsetTable table = context.stored().offsets(request.groupId());
         List<OffsetFetchRequestTopics> requested = request.topics();
         // Reads the offsets before it waits, because the wait does not cover later records.
         List<OffsetFetchResponseTopics> found = requested == null ? all(table) : some(table, requested);
@@ -191,7 +191,7 @@ final class GroupOffsets {
                 .map(topic -> new OffsetFetchResponseTopics(
                         topic.name(),
                         topic.partitions().stream()
-                                .map(offset -> context.state().isUnstable(group, topic.name(), offset.partitionIndex())
+                                .map(offset -> context.stored().isUnstable(group, topic.name(), offset.partitionIndex())
                                         ? unknown(offset.partitionIndex(), ErrorCode.UNSTABLE_OFFSET_COMMIT)
                                         : offset)
                                 .toList()))

@@ -72,8 +72,8 @@ public final class GroupShard implements ActiveCoordinator {
             call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
         } else {
             Group group = groups.findOrCreate(request.groupId());
-            group.phase().join(call);
-            group.phase().maybeAdvance();
+            group.state().join(call);
+            group.state().maybeAdvance();
         }
     }
 
@@ -87,7 +87,7 @@ public final class GroupShard implements ActiveCoordinator {
         } else if (group == null) {
             call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
         } else {
-            group.phase().sync(call);
+            group.state().sync(call);
         }
     }
 
@@ -99,7 +99,7 @@ public final class GroupShard implements ActiveCoordinator {
         if (!GroupIds.mayHaveMembers(request.groupId())) {
             error = ErrorCode.INVALID_GROUP_ID;
         } else {
-            error = group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.phase().heartbeat(request);
+            error = group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().heartbeat(request);
         }
         reply.accept(HeartbeatResponse.builder().errorCode(error.code()).build());
     }
@@ -132,7 +132,7 @@ public final class GroupShard implements ActiveCoordinator {
     /** Looks up the group for each member, because the one before may have been the last member. */
     private ErrorCode leave(String groupId, MemberIdentity member) {
         Group group = groups.find(groupId);
-        return group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.phase().leave(member);
+        return group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().leave(member);
     }
 
     /** Handles OffsetCommit, with or without a member. */

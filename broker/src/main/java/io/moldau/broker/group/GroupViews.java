@@ -41,7 +41,7 @@ final class GroupViews {
         if (!matches(TYPE, typeFilter)) {
             return List.of();
         }
-        Set<String> ids = new HashSet<>(context.state().groupIds());
+        Set<String> ids = new HashSet<>(context.stored().groupIds());
         groups.all().forEach(group -> ids.add(group.id()));
         List<ListedGroup> listed = new ArrayList<>(ids.size());
         for (String id : ids) {
@@ -57,12 +57,12 @@ final class GroupViews {
         Map<String, Integer> byState = new HashMap<>();
         int loaded = 0;
         for (Group group : groups.all()) {
-            byState.merge(group.phase().name(), 1, Integer::sum);
-            loaded += context.state().contains(group.id()) ? 1 : 0;
+            byState.merge(group.state().name(), 1, Integer::sum);
+            loaded += context.stored().contains(group.id()) ? 1 : 0;
         }
         // Groups that are only in the log have no members.
-        byState.merge(Empty.NAME, context.state().groupCount() - loaded, Integer::sum);
-        return new GroupCounts(byState, context.state().offsetCount());
+        byState.merge(Empty.NAME, context.stored().groupCount() - loaded, Integer::sum);
+        return new GroupCounts(byState, context.stored().offsetCount());
     }
 
     private static Set<String> inLowerCase(List<String> words) {
@@ -76,14 +76,14 @@ final class GroupViews {
     private String state(String id) {
         Group group = groups.find(id);
         if (group != null) {
-            return group.phase().name();
+            return group.state().name();
         }
-        return context.state().contains(id) ? Empty.NAME : Dead.NAME;
+        return context.stored().contains(id) ? Empty.NAME : Dead.NAME;
     }
 
     private String protocolType(String id) {
         Group group = groups.find(id);
-        StoredGroup stored = context.state().group(id);
+        StoredGroup stored = context.stored().group(id);
         if (group != null) {
             return group.generation().protocolType();
         }
@@ -96,7 +96,7 @@ final class GroupViews {
      */
     DescribedGroup describe(String id) {
         Group group = groups.find(id);
-        String protocol = group != null && group.phase() instanceof Stable
+        String protocol = group != null && group.state() instanceof Stable
                 ? group.generation().protocol()
                 : null;
         List<DescribedGroupMember> members = new ArrayList<>();

@@ -14,7 +14,7 @@ final class Groups {
     static final int MAX_PENDING_MEMBERS = 100_000;
 
     private final ShardContext context;
-    private final PendingMembers.Allowance allowance = new PendingMembers.Allowance(MAX_PENDING_MEMBERS);
+    private final PendingMembers.Budget budget = new PendingMembers.Budget(MAX_PENDING_MEMBERS);
     private final Map<String, Group> byId = new HashMap<>();
 
     Groups(ShardContext context) {
@@ -23,7 +23,7 @@ final class Groups {
 
     /** Loads every group that has members in the log. */
     void restore() {
-        List.copyOf(context.state().storedGroups().entrySet()).forEach(each -> {
+        List.copyOf(context.stored().storedGroups().entrySet()).forEach(each -> {
             if (!each.getValue().isEmpty()) {
                 create(each.getKey(), each.getValue());
             }
@@ -40,17 +40,17 @@ final class Groups {
     @Nullable
     Group findWithMembers(String id) {
         Group group = byId.get(id);
-        return group == null || group.phase() instanceof Empty ? null : group;
+        return group == null || group.state() instanceof Empty ? null : group;
     }
 
     /** The group that a client wants to join. The caller unloads it if no client joins. */
     Group findOrCreate(String id) {
         Group group = byId.get(id);
-        return group == null ? create(id, context.state().group(id)) : group;
+        return group == null ? create(id, context.stored().group(id)) : group;
     }
 
     private Group create(String id, @Nullable StoredGroup stored) {
-        Group group = new Group(id, stored, context, allowance, unloaded -> byId.remove(id, unloaded));
+        Group group = new Group(id, stored, context, budget, unloaded -> byId.remove(id, unloaded));
         byId.put(id, group);
         return group;
     }

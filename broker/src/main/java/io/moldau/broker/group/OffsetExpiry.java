@@ -34,11 +34,11 @@ final class OffsetExpiry {
         Group group = groups.findWithMembers(id);
         if (group != null) {
             Set<String> subscribed = group.generation().subscribedTopics();
-            return group.phase() instanceof Stable && subscribed != null
+            return group.state() instanceof Stable && subscribed != null
                     ? expired(id, subscribed, CommittedOffset::commitTimestampMs, nowMs)
                     : List.of();
         }
-        StoredGroup stored = context.state().group(id);
+        StoredGroup stored = context.stored().group(id);
         if (stored != null && !stored.isEmpty()) {
             // The members have left, but the log refused that record, so it is not known how long the group has been
             // empty.
@@ -50,7 +50,7 @@ final class OffsetExpiry {
     /** The tombstones for all offsets of a group in these topics. */
     List<GroupRecord> ofTopics(String id, Collection<String> topics) {
         List<GroupRecord> records = new ArrayList<>(0);
-        OffsetTable table = context.state().offsets(id);
+        OffsetTable table = context.stored().offsets(id);
         for (String topic : topics) {
             table.topic(topic).keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition)));
         }
@@ -59,13 +59,13 @@ final class OffsetExpiry {
 
     /** Adds the tombstone of the group itself, if it has no members and no offsets but these; to the same list. */
     List<GroupRecord> withGroup(String id, List<GroupRecord> offsets) {
-        StoredGroup stored = context.state().group(id);
+        StoredGroup stored = context.stored().group(id);
         // A group without members is in memory only if it has pending members.
         boolean isPending = groups.find(id) != null;
         if (stored != null
                 && stored.isEmpty()
                 && !isPending
-                && offsets.size() == context.state().offsets(id).size()) {
+                && offsets.size() == context.stored().offsets(id).size()) {
             offsets.add(new GroupTombstone(id));
         }
         return offsets;
@@ -84,11 +84,11 @@ final class OffsetExpiry {
             String id, Set<String> subscribed, ToLongFunction<CommittedOffset> sinceMs, long nowMs) {
         List<GroupRecord> expired = new ArrayList<>(0);
         long retentionMs = context.config().offsetRetentionMs();
-        context.state().offsets(id).topics().forEach((topic, offsets) -> {
+        context.stored().offsets(id).topics().forEach((topic, offsets) -> {
             if (!subscribed.contains(topic)) {
                 offsets.forEach((partition, offset) -> {
                     if (offset.isExpired(sinceMs.applyAsLong(offset), retentionMs, nowMs)
-                            && !context.state().isUnstable(id, topic, partition)) {
+                            && !context.stored().isUnstable(id, topic, partition)) {
                         expired.add(new OffsetTombstone(id, topic, partition));
                     }
                 });

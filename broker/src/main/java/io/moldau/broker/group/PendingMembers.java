@@ -6,33 +6,33 @@ import java.util.OptionalLong;
 
 /**
  * Member ids that clients have received but not yet joined with (KIP-394). They expire. All groups of a shard share one
- * {@link Allowance}, which bounds the memory that clients can occupy.
+ * {@link Budget}, which bounds the memory that clients can occupy.
  */
 final class PendingMembers {
 
     /** How many more ids the groups of a shard may hold. */
-    static final class Allowance {
+    static final class Budget {
 
         private int left;
 
-        Allowance(int max) {
+        Budget(int max) {
             left = max;
         }
     }
 
-    private final Allowance allowance;
+    private final Budget budget;
     private final Map<String, Long> deadlines = new LinkedHashMap<>();
 
-    PendingMembers(Allowance allowance) {
-        this.allowance = allowance;
+    PendingMembers(Budget budget) {
+        this.budget = budget;
     }
 
     /** Adds an id; false if there is no room. */
     boolean add(String id, long deadlineMs) {
-        if (allowance.left == 0) {
+        if (budget.left == 0) {
             return false;
         }
-        allowance.left--;
+        budget.left--;
         deadlines.put(id, deadlineMs);
         return true;
     }
@@ -45,7 +45,7 @@ final class PendingMembers {
         if (deadlines.remove(id) == null) {
             return false;
         }
-        allowance.left++;
+        budget.left++;
         return true;
     }
 
@@ -53,12 +53,12 @@ final class PendingMembers {
     boolean expire(long nowMs) {
         int before = deadlines.size();
         deadlines.values().removeIf(deadlineMs -> deadlineMs <= nowMs);
-        allowance.left += before - deadlines.size();
+        budget.left += before - deadlines.size();
         return deadlines.size() < before;
     }
 
     void clear() {
-        allowance.left += deadlines.size();
+        budget.left += deadlines.size();
         deadlines.clear();
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The first rebalance of an empty group instead waits for {@code group.initial.rebalance.delay.ms}, and again as
  * long as new members arrive, so that a service with many processes does not rebalance once for each of them (KIP-134).
  */
-final class PreparingRebalance extends GroupPhase {
+final class PreparingRebalance extends GroupState {
 
     /** Members may ask for a rebalance timeout of 0. */
     private static final int MIN_RETRY_MS = 1_000;

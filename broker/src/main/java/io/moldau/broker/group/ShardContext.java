@@ -2,7 +2,7 @@ package io.moldau.broker.group;
 
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.group.record.GroupRecord;
-import io.moldau.broker.group.record.GroupState;
+import io.moldau.broker.group.record.StoredGroups;
 import io.moldau.config.GroupConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
@@ -14,13 +14,13 @@ import java.util.random.RandomGenerator;
  * What all parts of a shard share while this broker leads its partition.
  *
  * @param partition of {@code __consumer_offsets}
- * @param state the state of the log, which only the journal changes
+ * @param stored the state of the log, which only the journal changes
  * @param metrics of all groups on this broker
  * @param loop the partition's, on which the whole shard runs
  */
 record ShardContext(
         TopicPartition partition,
-        GroupState state,
+        StoredGroups stored,
         Journal<GroupRecord> journal,
         Loop loop,
         Clock clock,

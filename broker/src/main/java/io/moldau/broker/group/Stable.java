@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Every member has an assignment. */
-final class Stable extends GroupPhase {
+final class Stable extends GroupState {
 
     Stable(Group group) {
         super(group);
@@ -49,7 +49,7 @@ final class Stable extends GroupPhase {
         Map<String, byte[]> assignments =
                 members.all().stream().collect(Collectors.toMap(Member::id, Member::assignment));
         group.store(assignments, error -> {
-            if (group.phase() != this || !member.isJoiningWith(call)) {
+            if (group.state() != this || !member.isJoiningWith(call)) {
                 // A rebalance has begun and answers the request, or a later request has replaced it.
                 return;
             }

@@ -231,7 +231,7 @@ public final class Log {
 
     /** The first record with the largest timestamp (KIP-734), or null if there is none. */
     public @Nullable TimestampedOffset offsetOfMaxTimestamp() {
-        return reader.youngest();
+        return reader.maxTimestamp();
     }
 
     /** The first offset of each segment, with the time of the segment's last append. */

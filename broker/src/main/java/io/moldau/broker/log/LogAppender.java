@@ -1,7 +1,7 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
-import io.moldau.broker.log.producer.AppendedBefore;
+import io.moldau.broker.log.producer.DuplicateBatch;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.config.TopicConfig;
@@ -35,7 +35,7 @@ final class LogAppender {
     AppendResult asLeader(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
         context.requireWritable();
         requireFits(batch.sizeInBytes(), config);
-        AppendedBefore before = state.producers().states().check(batch);
+        DuplicateBatch before = state.producers().states().check(batch);
         if (before != null) {
             long timeMs = config.timestamps().logAppendTime() ? before.timestamp() : RecordBatch.NO_TIMESTAMP;
             return new AppendResult(before.baseOffset(), before.lastOffset(), timeMs, true);

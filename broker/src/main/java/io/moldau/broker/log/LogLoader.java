@@ -1,10 +1,10 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import io.moldau.broker.log.checkpoint.RunEnd;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -50,7 +50,7 @@ public final class LogLoader {
     public Log create(LogContext context, Uuid topicId, TopicConfig config) throws IOException {
         context.disk().createDirectory(context.directory());
         PartitionMetadataFile.writeLazily(context.disk(), context.directory(), topicId);
-        return open(context, config, RunEnd.CLEAN);
+        return open(context, config, LastShutdown.CLEAN);
     }
 
     /**
@@ -58,14 +58,14 @@ public final class LogLoader {
      *
      * @param lastRun how the last run on the log directory ended
      */
-    public Log open(LogContext context, TopicConfig config, RunEnd lastRun) throws IOException {
+    public Log open(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
         return new Log(context, config, load(context, config, lastRun));
     }
 
-    private LoadedLog load(LogContext context, TopicConfig config, RunEnd lastRun) throws IOException {
+    private LoadedLog load(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
         Disk disk = context.disk();
         String directory = context.directory();
-        boolean clean = lastRun == RunEnd.CLEAN;
+        boolean clean = lastRun == LastShutdown.CLEAN;
         long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
         Set<String> files = new StaleFiles(disk, directory, recovery.cursor()).clear();
         List<EpochStart> written = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
@@ -83,7 +83,7 @@ public final class LogLoader {
             // The format of records never went back, so old records are at the beginning.
             segments.first().start(recovery.cursor(), 0, segments.first().sizeInBytes());
             recovery.cursor().refuseOldFormat();
-            if (lastRun == RunEnd.CRASHED) {
+            if (lastRun == LastShutdown.CRASHED) {
                 // Truncated batches may be back in place of those for which the later epochs were written.
                 epochs.truncateFromEnd(recoveryPoint);
             }
@@ -119,7 +119,7 @@ public final class LogLoader {
                 epochsChanged,
                 producers,
                 startOffset,
-                lastRun == RunEnd.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
+                lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
                 topicId);
     }
@@ -128,7 +128,7 @@ public final class LogLoader {
      * Compaction that ignored transactions may have kept aborted records and dropped committed ones: it starts again.
      */
     private static void distrustTransactions(LogContext context, SegmentList segments) {
-        segments.all().forEach(segment -> segment.transactions().distrust());
+        segments.all().forEach(segment -> segment.transactions().markIncomplete());
         if (context.dir().cleanerOffsets().get(context.partition(), 0) > 0) {
             context.dir().cleanerOffsets().set(context.partition(), 0);
         }

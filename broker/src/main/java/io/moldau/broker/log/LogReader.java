@@ -104,13 +104,13 @@ final class LogReader {
     /** The first record whose timestamp is at least {@code timestamp}. */
     @Nullable
     TimestampedOffset first(long timestamp) {
-        return search(() -> new TimestampLookup(segments, cursor, state.start()).first(timestamp));
+        return search(() -> new TimestampSearch(segments, cursor, state.start()).first(timestamp));
     }
 
     /** The first record with the largest timestamp. */
     @Nullable
-    TimestampedOffset youngest() {
-        return search(() -> new TimestampLookup(segments, cursor, state.start()).youngest());
+    TimestampedOffset maxTimestamp() {
+        return search(() -> new TimestampSearch(segments, cursor, state.start()).maxTimestamp());
     }
 
     private <T> @Nullable T search(Search<T> search) {

@@ -60,7 +60,7 @@ final class ServerMetrics {
     static void register(MetricSources sources, MetricTable table) {
         ServerMetrics metrics = new ServerMetrics(sources, table);
         metrics.state();
-        metrics.about();
+        metrics.appInfo();
         metrics.parkedRequests();
         metrics.fetchSessions();
         metrics.zooKeeper();
@@ -81,7 +81,7 @@ final class ServerMetrics {
                 .gauge("CurrentControllerId", () -> sources.image().get().controllerId());
     }
 
-    private void about() {
+    private void appInfo() {
         long startMs = sources.clock().wallMs();
         server("app-info")
                 .attributes(

@@ -165,7 +165,7 @@ public final class Appends {
             if (requiredAcks < 0) {
                 leading.requireMinIsr();
             } else if (requiredAcks > 0) {
-                leading.requireStaying();
+                leading.requireNoHandOver();
             }
             return attempt.run(ports.clock().wallMs());
         } catch (ApiException e) {

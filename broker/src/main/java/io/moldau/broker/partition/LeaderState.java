@@ -94,7 +94,7 @@ final class LeaderState {
      *
      * @throws ApiException NOT_LEADER_OR_FOLLOWER
      */
-    void requireStaying() {
+    void requireNoHandOver() {
         if (handingOver) {
             throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
@@ -193,9 +193,9 @@ final class LeaderState {
      */
     ReadResult read(Replica replica, ReadRequest request) {
         requireFollower(replica, request.currentLeaderEpoch());
-        ReadResult misplaced = LogReading.misplaced(log, request);
-        if (misplaced != null) {
-            return misplaced;
+        ReadResult checkPosition = LogReading.checkPosition(log, request);
+        if (checkPosition != null) {
+            return checkPosition;
         }
         onFetch(replica, request.offset(), request.logStartOffset());
         advanceHighWatermark();
@@ -279,7 +279,7 @@ final class LeaderState {
     }
 
     /** Proposes an ISR without the followers that have lagged for too long. */
-    void dropLaggards() {
+    void maybeShrinkIsr() {
         long nowMs = ports.nowMs();
         List<Integer> members = role().isr();
         List<Integer> remaining =

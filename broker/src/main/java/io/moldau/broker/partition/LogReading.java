@@ -19,7 +19,7 @@ final class LogReading {
      * @return the answer to a reader whose position is not in this log, or null
      * @throws ApiException OFFSET_OUT_OF_RANGE if the reader's epoch cannot be compared
      */
-    static @Nullable ReadResult misplaced(Log log, ReadRequest request) {
+    static @Nullable ReadResult checkPosition(Log log, ReadRequest request) {
         DivergingEpoch diverging = divergence(log, request);
         if (diverging != null) {
             return ReadResult.diverging(log.highWatermark(), log.logStartOffset(), diverging);

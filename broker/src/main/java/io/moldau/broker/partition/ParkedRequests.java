@@ -67,8 +67,8 @@ final class ParkedRequests {
     }
 
     /** Answers every request: this replica does not lead any more. */
-    void dismiss() {
-        verifications.dismiss();
+    void refuseAll() {
+        verifications.refuseAll();
         acknowledgements.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         deletions.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         wakeFetches();

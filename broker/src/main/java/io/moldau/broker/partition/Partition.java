@@ -166,7 +166,7 @@ public final class Partition {
                 ports.position(log, assigned.leaderEpoch()),
                 assigned.leader() == NO_BROKER ? "none" : assigned.leader(),
                 log.highWatermark());
-        waiting.dismiss();
+        waiting.refuseAll();
         if (assigned.leader() != NO_BROKER) {
             followerLog.prepare(assigned);
             ports.fetchers().follow(followerLog, assigned.leader(), assigned.leaderEpoch());
@@ -178,7 +178,7 @@ public final class Partition {
     void becomeUnassigned() {
         leaveRole();
         role = new Unassigned(role.leaderEpoch(), role.partitionEpoch());
-        waiting.dismiss();
+        waiting.refuseAll();
         ports.observer().onRole(this);
     }
 
@@ -196,12 +196,12 @@ public final class Partition {
      *
      * @return whether there are followers, so that this must be repeated
      */
-    boolean reviewFollowers() {
+    boolean checkFollowerLag() {
         LeaderState leading = leadership;
         if (leading == null || !leading.hasFollowers()) {
             return false;
         }
-        leading.dropLaggards();
+        leading.maybeShrinkIsr();
         return true;
     }
 

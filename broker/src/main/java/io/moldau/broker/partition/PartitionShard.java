@@ -30,7 +30,7 @@ public final class PartitionShard {
      * How often followers are checked within the time that they may lag: the ISR shrinks at most a quarter of that time
      * late.
      */
-    private static final int LAG_REVIEWS = 4;
+    private static final int LAG_CHECKS = 4;
 
     private final PartitionPorts ports;
 
@@ -56,7 +56,7 @@ public final class PartitionShard {
         this.existsElsewhere = existsElsewhere;
         this.parking = new PeriodicCheck(loop, TICK_MS, this::expireParked);
         this.leading =
-                new PeriodicCheck(loop, Math.max(1, replication.maxLagMs() / LAG_REVIEWS), Partition::reviewFollowers);
+                new PeriodicCheck(loop, Math.max(1, replication.maxLagMs() / LAG_CHECKS), Partition::checkFollowerLag);
         this.ports = new PartitionPorts(
                 brokerId,
                 loop,

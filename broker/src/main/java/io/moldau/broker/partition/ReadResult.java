@@ -81,7 +81,7 @@ public record ReadResult(
     }
 
     /** A redirection to a closer replica (KIP-392). */
-    static ReadResult elsewhere(long highWatermark, long logStartOffset, int preferredReplica) {
+    static ReadResult redirect(long highWatermark, long logStartOffset, int preferredReplica) {
         return empty(ErrorCode.NONE, highWatermark, logStartOffset, null, preferredReplica, false, Throttle.NONE);
     }
 

@@ -62,12 +62,12 @@ public final class Reads {
         if (!isReadableFollowerFor(consumer)) {
             int closer = leadership.in(UNKNOWN_EPOCH).closerReplica(consumer.rack(), request.offset());
             if (closer != NO_BROKER) {
-                return ReadResult.elsewhere(log.highWatermark(), log.logStartOffset(), closer);
+                return ReadResult.redirect(log.highWatermark(), log.logStartOffset(), closer);
             }
         }
-        ReadResult misplaced = LogReading.misplaced(log, request);
-        if (misplaced != null) {
-            return misplaced;
+        ReadResult checkPosition = LogReading.checkPosition(log, request);
+        if (checkPosition != null) {
+            return checkPosition;
         }
         return consumer.readCommitted()
                 ? LogReading.committedRecords(log, request)

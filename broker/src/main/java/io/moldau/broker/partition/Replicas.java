@@ -167,7 +167,7 @@ public final class Replicas {
                 loop,
                 assigned,
                 this::assign,
-                (List<ErrorCode> errors) -> reply.accept(ReplicaAnswers.leaderAndIsr(request, errors)));
+                (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.leaderAndIsr(request, errors)));
     }
 
     private void assign(Assigned assigned, Consumer<ErrorCode> done) {
@@ -272,7 +272,7 @@ public final class Replicas {
                 loop,
                 removed,
                 this::remove,
-                (List<ErrorCode> errors) -> reply.accept(ReplicaAnswers.stopReplica(
+                (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.stopReplica(
                         removed.stream().map(Removed::partition).toList(), errors)));
     }
 
@@ -314,10 +314,10 @@ public final class Replicas {
                 .flatMap(topic -> topic.partitions().stream().map(number -> new TopicPartition(topic.name(), number)))
                 .toList();
         Gather<LogEndPartitionResult> ends =
-                new Gather<>(loop, ids.size(), all -> reply.accept(ReplicaAnswers.logEnds(request, all)));
+                new Gather<>(loop, ids.size(), all -> reply.accept(ReplicaResponses.logEnds(request, all)));
         partitions.forEach(ids, (shard, place) -> {
             TopicPartition id = ids.get(place);
-            ends.put(place, ReplicaAnswers.logEnd(id.partition(), shard.find(id)));
+            ends.put(place, ReplicaResponses.logEnd(id.partition(), shard.find(id)));
         });
     }
 

@@ -10,10 +10,10 @@ public interface TransactionCheck {
     /**
      * Asks the coordinator.
      *
-     * @param answered runs on any thread, once: NONE if the transaction includes the partition, otherwise the error for
+     * @param callback runs on any thread, once: NONE if the transaction includes the partition, otherwise the error for
      *     the producer
      */
-    void ask(long producerId, short producerEpoch, Consumer<ErrorCode> answered);
+    void verify(long producerId, short producerEpoch, Consumer<ErrorCode> callback);
 
     /**
      * Whether each of the producer's transactions has an epoch of its own, so that the answer cannot be about another

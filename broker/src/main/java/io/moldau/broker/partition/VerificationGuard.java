@@ -108,7 +108,7 @@ final class VerificationGuard {
         Held first = new Held(firstSequence, check.hasEpochPerTransaction());
         first.batches.add(verified);
         held.put(producer, first);
-        check.ask(producer.id(), producer.epoch(), answer -> loop.run(() -> onAnswer(producer, first, answer)));
+        check.verify(producer.id(), producer.epoch(), answer -> loop.run(() -> onAnswer(producer, first, answer)));
     }
 
     private void onAnswer(Producer producer, Held batches, ErrorCode answer) {
@@ -147,7 +147,7 @@ final class VerificationGuard {
      * Refuses all held batches: this replica does not lead any more, so the markers that end their transactions go to
      * another broker.
      */
-    void dismiss() {
+    void refuseAll() {
         Map<Producer, Held> dismissed = new LinkedHashMap<>(held);
         held.clear();
         dismissed.forEach((producer, batches) -> complete(producer, batches, ErrorCode.NOT_LEADER_OR_FOLLOWER));

@@ -65,14 +65,18 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
     }
 
     /** A transaction that ends. Compared by identity. */
-    private static final class Ending {
+    private static final class PendingTransaction {
 
         private final TransactionMarker marker;
         private final Set<TopicPartition> missing;
         private final BooleanSupplier isObsolete;
         private final Runnable written;
 
-        Ending(TransactionMarker marker, Set<TopicPartition> partitions, BooleanSupplier isObsolete, Runnable written) {
+        PendingTransaction(
+                TransactionMarker marker,
+                Set<TopicPartition> partitions,
+                BooleanSupplier isObsolete,
+                Runnable written) {
             this.marker = marker;
             this.missing = new HashSet<>(partitions);
             this.isObsolete = isObsolete;
@@ -81,7 +85,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
     }
 
     /** The marker of one partition. */
-    private record Write(Ending ending, TopicPartition partition) {}
+    private record Write(PendingTransaction ending, TopicPartition partition) {}
 
     /** How many markers wait until their partition has a leader that takes them. Any thread. */
     public int waiting() {
@@ -96,7 +100,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
             return;
         }
         dialer.loop().run(() -> {
-            Ending ending = new Ending(marker, partitions, isObsolete, written);
+            PendingTransaction ending = new PendingTransaction(marker, partitions, isObsolete, written);
             partitions.forEach(partition -> send(new Write(ending, partition)));
         });
     }
@@ -134,7 +138,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
     }
 
     private static void onWritten(Write write) {
-        Ending ending = write.ending();
+        PendingTransaction ending = write.ending();
         if (ending.missing.remove(write.partition()) && ending.missing.isEmpty()) {
             ending.written.run();
         }
@@ -154,7 +158,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
 
         @Override
         public Call<?> call(List<Write> writes, RpcCallback<WriteTxnMarkersResponse> callback) {
-            Map<Ending, Map<String, List<Integer>>> endings = new LinkedHashMap<>();
+            Map<PendingTransaction, Map<String, List<Integer>>> endings = new LinkedHashMap<>();
             writes.forEach(write -> endings.computeIfAbsent(write.ending(), ending -> new LinkedHashMap<>())
                     .computeIfAbsent(write.partition().topic(), topic -> new ArrayList<>())
                     .add(write.partition().partition()));

@@ -39,7 +39,7 @@ public final class TransactionPlacement {
     private long sessionId;
 
     /** The registrations that exist, as far as they were read. Replaced, never changed. */
-    private volatile Map<Integer, Ability> abilities = Map.of();
+    private volatile Map<Integer, BrokerFeatures> brokerFeatures = Map.of();
 
     private volatile FinalizedFeatures features = FinalizedFeatures.UNKNOWN;
 
@@ -48,7 +48,7 @@ public final class TransactionPlacement {
      *
      * @param brokerEpoch grows with each registration in the cluster
      */
-    private record Ability(long brokerEpoch, boolean coordinates, int transactionVersion) {}
+    private record BrokerFeatures(long brokerEpoch, boolean coordinates, int transactionVersion) {}
 
     /** @param image the cluster as it is known now; any thread */
     public TransactionPlacement(MetadataStore store, Supplier<MetadataImage> image) {
@@ -63,36 +63,36 @@ public final class TransactionPlacement {
             watched.clear();
         }
         Set<Integer> ids = new HashSet<>(next.brokers().keySet());
-        ids.addAll(abilities.keySet());
-        ids.stream().filter(watched::add).toList().forEach(this::look);
+        ids.addAll(brokerFeatures.keySet());
+        ids.stream().filter(watched::add).toList().forEach(this::watchRegistration);
         updateFeatures();
     }
 
     /**
      * Reads a registration now and after each of its changes, also when the broker has gone and comes back as another.
      */
-    private void look(int brokerId) {
-        store.read(StorePaths.broker(brokerId), () -> look(brokerId), outcome -> {
+    private void watchRegistration(int brokerId) {
+        store.read(StorePaths.broker(brokerId), () -> watchRegistration(brokerId), outcome -> {
             if (!outcome.isDone()) {
                 watched.remove(brokerId); // and is read again with the next image
                 return;
             }
-            Map<Integer, Ability> next = new HashMap<>(abilities);
-            outcome.value().ifPresentOrElse(node -> next.put(brokerId, ability(node)), () -> next.remove(brokerId));
-            abilities = Map.copyOf(next);
+            Map<Integer, BrokerFeatures> next = new HashMap<>(brokerFeatures);
+            outcome.value().ifPresentOrElse(node -> next.put(brokerId, featuresOf(node)), () -> next.remove(brokerId));
+            brokerFeatures = Map.copyOf(next);
             updateFeatures();
         });
     }
 
-    private static Ability ability(StoredNode registration) {
+    private static BrokerFeatures featuresOf(StoredNode registration) {
         try {
-            return new Ability(
+            return new BrokerFeatures(
                     registration.czxid(),
                     BrokerNode.coordinatesTransactions(registration),
                     BrokerNode.transactionVersion(registration));
         } catch (MalformedNodeException e) {
             LOG.error("a broker's registration is ignored: {}", e.getMessage());
-            return new Ability(registration.czxid(), false, 0);
+            return new BrokerFeatures(registration.czxid(), false, 0);
         }
     }
 
@@ -101,15 +101,15 @@ public final class TransactionPlacement {
      * knows less is higher than all that clients received before, and when it leaves, the epoch is one more.
      */
     private void updateFeatures() {
-        Map<Integer, Ability> known = abilities;
+        Map<Integer, BrokerFeatures> known = brokerFeatures;
         if (known.isEmpty() || !known.keySet().containsAll(image.get().brokers().keySet())) {
             return;
         }
         long epoch = FinalizedFeatures.UNKNOWN.epoch();
         int version = FinalizedFeatures.EPOCH_PER_TRANSACTION;
-        for (Ability ability : known.values()) {
-            epoch = Math.max(epoch, ability.brokerEpoch());
-            version = Math.min(version, ability.transactionVersion());
+        for (BrokerFeatures broker : known.values()) {
+            epoch = Math.max(epoch, broker.brokerEpoch());
+            version = Math.min(version, broker.transactionVersion());
         }
         FinalizedFeatures last = features;
         boolean isNew = version != last.transactionVersion();
@@ -144,7 +144,7 @@ public final class TransactionPlacement {
         if (known == null) {
             return null;
         }
-        Ability leader = abilities.get(known.leader());
+        BrokerFeatures leader = brokerFeatures.get(known.leader());
         return leader != null && leader.coordinates() ? now.brokers().get(known.leader()) : null;
     }
 }

@@ -51,7 +51,7 @@ public final class TransactionVerifier {
     private final Function<String, @Nullable BrokerRegistration> coordinators;
     private final Dialer dialer;
     private final boolean enabled;
-    private final BatchedRequests<Question, AddPartitionsToTxnResponse> requests;
+    private final BatchedRequests<Verification, AddPartitionsToTxnResponse> requests;
     private final Distribution times = new Distribution();
     private final LongAdder failures = new LongAdder();
 
@@ -70,19 +70,19 @@ public final class TransactionVerifier {
         this.coordinators = coordinators;
         this.dialer = dialer;
         this.enabled = enabled;
-        this.requests = new BatchedRequests<>(new Questions(), listener, dialer, random);
+        this.requests = new BatchedRequests<>(new AddPartitionsToTxnApi(), listener, dialer, random);
     }
 
     /**
      * A transaction as its producer knows it.
      *
-     * @param adds whether partitions become part of it with the first batch, and its end raises the epoch; otherwise
-     *     its producer adds them before
+     * @param addsPartitions whether partitions become part of it with the first batch, and its end raises the epoch;
+     *     otherwise its producer adds them before
      */
-    public record Transaction(String transactionalId, long producerId, short producerEpoch, boolean adds) {}
+    public record Transaction(String transactionalId, long producerId, short producerEpoch, boolean addsPartitions) {}
 
-    private record Question(
-            Transaction transaction, TopicPartition partition, long askedNs, Consumer<ErrorCode> answered) {}
+    private record Verification(
+            Transaction transaction, TopicPartition partition, long startNs, Consumer<ErrorCode> callback) {}
 
     /** How long the coordinators took to answer, in microseconds. Any thread. */
     public Distribution times() {
@@ -94,18 +94,20 @@ public final class TransactionVerifier {
         return failures.sum();
     }
 
-    /** Asks about a partition and the transactions of an id, as {@link #ask} does. */
-    public TransactionCheck check(String transactionalId, boolean adds, TopicPartition partition) {
+    /** Asks about a partition and the transactions of an id, as {@link #verify} does. */
+    public TransactionCheck check(String transactionalId, boolean addsPartitions, TopicPartition partition) {
         return new TransactionCheck() {
             @Override
-            public void ask(long producerId, short producerEpoch, Consumer<ErrorCode> answered) {
-                TransactionVerifier.this.ask(
-                        new Transaction(transactionalId, producerId, producerEpoch, adds), partition, answered);
+            public void verify(long producerId, short producerEpoch, Consumer<ErrorCode> callback) {
+                TransactionVerifier.this.verify(
+                        new Transaction(transactionalId, producerId, producerEpoch, addsPartitions),
+                        partition,
+                        callback);
             }
 
             @Override
             public boolean hasEpochPerTransaction() {
-                return adds;
+                return addsPartitions;
             }
         };
     }
@@ -113,30 +115,30 @@ public final class TransactionVerifier {
     /**
      * Asks whether a partition is in a transaction, or adds it. Any thread.
      *
-     * @param answered runs at once or on the home loop, once: NONE if it is; INVALID_TXN_STATE, TRANSACTION_ABORTABLE
+     * @param callback runs at once or on the home loop, once: NONE if it is; INVALID_TXN_STATE, TRANSACTION_ABORTABLE
      *     or INVALID_PRODUCER_EPOCH if it is not; NOT_ENOUGH_REPLICAS, after which every producer tries again, if that
      *     cannot be known now
      */
-    void ask(Transaction transaction, TopicPartition partition, Consumer<ErrorCode> answered) {
-        if (!enabled && !transaction.adds()) {
-            answered.accept(ErrorCode.NONE);
+    void verify(Transaction transaction, TopicPartition partition, Consumer<ErrorCode> callback) {
+        if (!enabled && !transaction.addsPartitions()) {
+            callback.accept(ErrorCode.NONE);
             return;
         }
         dialer.loop()
-                .run(() ->
-                        send(new Question(transaction, partition, dialer.clock().nanos(), answered)));
+                .run(() -> send(
+                        new Verification(transaction, partition, dialer.clock().nanos(), callback)));
     }
 
-    private void send(Question question) {
+    private void send(Verification verification) {
         BrokerRegistration coordinator =
-                coordinators.apply(question.transaction().transactionalId());
-        if (coordinator == null || !requests.send(coordinator, question)) {
-            question.answered().accept(ErrorCode.NOT_ENOUGH_REPLICAS);
+                coordinators.apply(verification.transaction().transactionalId());
+        if (coordinator == null || !requests.send(coordinator, verification)) {
+            verification.callback().accept(ErrorCode.NOT_ENOUGH_REPLICAS);
         }
     }
 
     /** The coordinator's answer as producers understand it. */
-    private static ErrorCode forProducer(ErrorCode error, boolean adds) {
+    private static ErrorCode forProducer(ErrorCode error, boolean addsPartitions) {
         return switch (error) {
             case NONE, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING -> error;
             case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
@@ -147,29 +149,29 @@ public final class TransactionVerifier {
                     COORDINATOR_LOAD_IN_PROGRESS,
                     COORDINATOR_NOT_AVAILABLE,
                     NOT_COORDINATOR -> ErrorCode.NOT_ENOUGH_REPLICAS;
-            default -> adds ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
+            default -> addsPartitions ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
         };
     }
 
-    private final class Questions implements BatchedRequests.Api<Question, AddPartitionsToTxnResponse> {
+    private final class AddPartitionsToTxnApi implements BatchedRequests.Api<Verification, AddPartitionsToTxnResponse> {
 
         @Override
-        public Object key(Question question) {
-            return question.transaction().transactionalId();
+        public Object key(Verification verification) {
+            return verification.transaction().transactionalId();
         }
 
         @Override
-        public Object content(Question question) {
-            return question.transaction();
+        public Object content(Verification verification) {
+            return verification.transaction();
         }
 
         @Override
-        public Call<?> call(List<Question> questions, RpcCallback<AddPartitionsToTxnResponse> callback) {
+        public Call<?> call(List<Verification> verifications, RpcCallback<AddPartitionsToTxnResponse> callback) {
             Map<Transaction, Map<String, List<Integer>>> transactions = new LinkedHashMap<>();
-            for (Question question : questions) {
-                TopicPartition partition = question.partition();
+            for (Verification verification : verifications) {
+                TopicPartition partition = verification.partition();
                 List<Integer> partitions = transactions
-                        .computeIfAbsent(question.transaction(), transaction -> new LinkedHashMap<>())
+                        .computeIfAbsent(verification.transaction(), transaction -> new LinkedHashMap<>())
                         .computeIfAbsent(partition.topic(), topic -> new ArrayList<>());
                 if (!partitions.contains(partition.partition())) {
                     partitions.add(partition.partition());
@@ -193,7 +195,7 @@ public final class TransactionVerifier {
                     .transactionalId(transaction.transactionalId())
                     .producerId(transaction.producerId())
                     .producerEpoch(transaction.producerEpoch())
-                    .verifyOnly(!transaction.adds())
+                    .verifyOnly(!transaction.addsPartitions())
                     .topics(topics.entrySet().stream()
                             .map(topic -> new AddPartitionsToTxnTopic(topic.getKey(), topic.getValue()))
                             .toList())
@@ -201,7 +203,7 @@ public final class TransactionVerifier {
         }
 
         @Override
-        public void onResponse(List<Question> questions, AddPartitionsToTxnResponse response) {
+        public void onResponse(List<Verification> verifications, AddPartitionsToTxnResponse response) {
             ErrorCode error = ErrorCode.of(response.errorCode());
             Map<String, Map<TopicPartition, ErrorCode>> errors = new HashMap<>();
             for (AddPartitionsToTxnResult result : response.resultsByTransaction()) {
@@ -216,41 +218,43 @@ public final class TransactionVerifier {
                 errors.put(result.transactionalId(), ofPartitions);
             }
             answer(
-                    questions,
-                    question -> error != ErrorCode.NONE
+                    verifications,
+                    verification -> error != ErrorCode.NONE
                             ? error
-                            : errors.getOrDefault(question.transaction().transactionalId(), Map.of())
-                                    .getOrDefault(question.partition(), ErrorCode.NETWORK_EXCEPTION));
+                            : errors.getOrDefault(verification.transaction().transactionalId(), Map.of())
+                                    .getOrDefault(verification.partition(), ErrorCode.NETWORK_EXCEPTION));
         }
 
         @Override
-        public void onFailure(List<Question> questions, RpcFailure failure) {
-            LOG.info("{} transactional appends cannot be verified: {}", questions.size(), failure);
+        public void onFailure(List<Verification> verifications, RpcFailure failure) {
+            LOG.info("{} transactional appends cannot be verified: {}", verifications.size(), failure);
             // A broker before Kafka 3.6 cannot be asked: then producers that have added their partitions are believed,
             // as
             // Kafka's leaders do.
             answer(
-                    questions,
-                    question -> failure.retriable()
+                    verifications,
+                    verification -> failure.retriable()
                             ? ErrorCode.NETWORK_EXCEPTION
-                            : question.transaction().adds() ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.NONE);
+                            : verification.transaction().addsPartitions()
+                                    ? ErrorCode.TRANSACTION_ABORTABLE
+                                    : ErrorCode.NONE);
         }
 
-        private void answer(List<Question> questions, Function<Question, ErrorCode> errorOf) {
+        private void answer(List<Verification> verifications, Function<Verification, ErrorCode> errorOf) {
             long nowNs = dialer.clock().nanos();
-            for (Question question : questions) {
-                ErrorCode answer = errorOf.apply(question);
-                boolean adds = question.transaction().adds();
+            for (Verification verification : verifications) {
+                ErrorCode answer = errorOf.apply(verification);
+                boolean addsPartitions = verification.transaction().addsPartitions();
                 if (answer == ErrorCode.CONCURRENT_TRANSACTIONS
-                        && adds
-                        && nowNs - question.askedNs() < MAX_RETRYING_NS) {
-                    Loop.Timer unused = dialer.loop().schedule(RETRY_MS, () -> send(question));
+                        && addsPartitions
+                        && nowNs - verification.startNs() < MAX_RETRYING_NS) {
+                    Loop.Timer unused = dialer.loop().schedule(RETRY_MS, () -> send(verification));
                     continue;
                 }
-                ErrorCode error = forProducer(answer, adds);
-                times.record((nowNs - question.askedNs()) / 1_000);
+                ErrorCode error = forProducer(answer, addsPartitions);
+                times.record((nowNs - verification.startNs()) / 1_000);
                 failures.add(error == ErrorCode.NONE ? 0 : 1);
-                question.answered().accept(error);
+                verification.callback().accept(error);
             }
         }
     }

@@ -36,7 +36,7 @@ class FailoverTest {
         stabilize();
         a.commit("orders", 0, 17);
         fixture.failOver();
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
         assertThat(a.heartbeat()).isEqualTo(ErrorCode.NONE);
         assertThat(b.heartbeat()).isEqualTo(ErrorCode.NONE);
         assertThat(b.sync().get().assignment()).isEqualTo(b.share(1));
@@ -134,7 +134,7 @@ class FailoverTest {
         stabilize();
         GroupFixture small = new GroupFixture(1);
         small.failOverTo(fixture.journal.log());
-        assertThat(small.phase()).isEqualTo("PreparingRebalance");
+        assertThat(small.state()).isEqualTo("PreparingRebalance");
     }
 
     private int membersInTheLog() {
@@ -149,13 +149,13 @@ class FailoverTest {
         fixture.journal.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         a.leave();
         b.leave();
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         assertThat(membersInTheLog()).isEqualTo(2);
         fixture.journal.refuse(null);
         a.commit("orders", 0, 1);
         fixture.commitSimply("orders", 0, 1);
         fixture.scheduler.advance(GroupFixture.RETENTION_CHECK_MS);
         assertThat(membersInTheLog()).isZero();
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
     }
 }

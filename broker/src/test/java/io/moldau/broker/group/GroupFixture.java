@@ -3,7 +3,7 @@ package io.moldau.broker.group;
 import io.moldau.broker.coordinator.FakeJournal;
 import io.moldau.broker.group.record.GroupRecord;
 import io.moldau.broker.group.record.GroupRecordFormat;
-import io.moldau.broker.group.record.GroupState;
+import io.moldau.broker.group.record.StoredGroups;
 import io.moldau.config.GroupConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -36,7 +36,7 @@ final class GroupFixture {
 
     private final GroupRecordFormat format = new GroupRecordFormat();
     FakeJournal<GroupRecord> journal;
-    GroupState state = new GroupState();
+    StoredGroups state = new StoredGroups();
     GroupShard shard;
 
     GroupFixture() {
@@ -64,7 +64,7 @@ final class GroupFixture {
 
     /** Starts another coordinator on this log, without stopping the one before. */
     void failOverTo(List<GroupRecord> log) {
-        state = new GroupState();
+        state = new StoredGroups();
         journal = new FakeJournal<>(format, state, log);
         shard = begin();
     }
@@ -83,7 +83,7 @@ final class GroupFixture {
         return described.get();
     }
 
-    String phase() {
+    String state() {
         return describe().groupState();
     }
 

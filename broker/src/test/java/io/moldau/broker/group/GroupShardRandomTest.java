@@ -3,7 +3,7 @@ package io.moldau.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.record.GroupRecord;
-import io.moldau.broker.group.record.GroupState;
+import io.moldau.broker.group.record.StoredGroups;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ class GroupShardRandomTest {
             history.checkCommits(fixture);
         }
         calm(fixture, consumers);
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
         assertThat(consumers).allMatch(RandomConsumer::isStable);
         assertThat(history.ownedIn(consumers.get(0).generation())).isEqualTo(ClientHistory.PARTITIONS);
         checkReplay(fixture);
@@ -102,7 +102,7 @@ class GroupShardRandomTest {
     }
 
     private static void checkReplay(GroupFixture fixture) {
-        GroupState replayed = new GroupState();
+        StoredGroups replayed = new StoredGroups();
         fixture.journal.log().forEach(replayed::replay);
         assertThat(fixture.state).usingRecursiveComparison().isEqualTo(replayed);
     }

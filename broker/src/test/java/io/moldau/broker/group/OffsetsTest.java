@@ -143,7 +143,7 @@ class OffsetsTest {
     void aCommitTooLargeForTheLogIsRefusedWithAnErrorOfOffsetCommit() {
         fixture.journal.refuse(ErrorCode.MESSAGE_TOO_LARGE);
         assertThat(fixture.commitSimply("orders", 0, 1)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -193,7 +193,7 @@ class OffsetsTest {
         assertThat(fixture.committed("orders", 0)).isEqualTo(-1);
         assertThat(fixture.committed("orders", 1)).isEqualTo(1);
         pass(RETENTION_MS / 2);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -207,7 +207,7 @@ class OffsetsTest {
         assertThat(fixture.committed("orders", 0)).isEqualTo(1);
         pass(2 * RETENTION_CHECK_MS);
         assertThat(fixture.committed("orders", 0)).isEqualTo(-1);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -229,7 +229,7 @@ class OffsetsTest {
         member.commit("returns", 0, 1);
         fixture.member("next").join();
         pass(RETENTION_MS + RETENTION_CHECK_MS, member);
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
         assertThat(fixture.committed("returns", 0)).isEqualTo(1);
     }
 
@@ -258,9 +258,9 @@ class OffsetsTest {
     @Test
     void theNextSweepDeletesAnEmptyGroupWithoutOffsets() {
         member("orders").leave();
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         pass(RETENTION_CHECK_MS);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -285,9 +285,9 @@ class OffsetsTest {
         member.commit("returns", 0, 1);
         member.leave();
         fixture.loop.call(() -> fixture.shard.topicsDeleted(List.of("orders")));
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         fixture.loop.call(() -> fixture.shard.topicsDeleted(List.of("returns")));
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -320,10 +320,10 @@ class OffsetsTest {
         member.leave();
         fixture.commitSimply("orders", 1, 1);
         assertThat(deleteOffset("orders", 1)).isEqualTo(ErrorCode.NONE);
-        assertThat(fixture.phase()).as("with another offset").isEqualTo("Empty");
+        assertThat(fixture.state()).as("with another offset").isEqualTo("Empty");
         assertThat(deleteOffset("orders", 0)).isEqualTo(ErrorCode.NONE);
         assertThat(fixture.committed("orders", 0)).isEqualTo(-1);
-        assertThat(fixture.phase()).as("without its last offset").isEqualTo("Dead");
+        assertThat(fixture.state()).as("without its last offset").isEqualTo("Dead");
     }
 
     @Test
@@ -357,7 +357,7 @@ class OffsetsTest {
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
         member.leave();
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.NONE);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
         assertThat(fixture.state.groupIds()).isEmpty();
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     }
@@ -367,7 +367,7 @@ class OffsetsTest {
         member("orders").leave();
         fixture.journal.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
     }
 
     @Test
@@ -388,7 +388,7 @@ class OffsetsTest {
         TestMember pending = fixture.member("pending");
         pending.id = pending.send().get().memberId();
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.NONE);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
         assertThat(TestMember.error(pending.send())).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     }
 
@@ -400,7 +400,7 @@ class OffsetsTest {
         next.send();
         pass(RETENTION_CHECK_MS);
         assertThat(fixture.state.group(GROUP)).isNotNull();
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
     }
 
     @Test

@@ -41,7 +41,7 @@ class RebalanceTest {
         for (int i = 0; i < members.length; i++) {
             assertThat(syncs.get(i).get().assignment()).isEqualTo(members[i].share(members[i].generation));
         }
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
         return List.of(members);
     }
 
@@ -51,7 +51,7 @@ class RebalanceTest {
         TestMember b = fixture.member("b");
         Reply<JoinGroupResponse> joinA = a.join();
         Reply<JoinGroupResponse> joinB = b.join();
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
         fixture.scheduler.advance(2 * GroupFixture.DELAY_MS);
 
         JoinGroupResponse responseA = a.enter(joinA);
@@ -102,7 +102,7 @@ class RebalanceTest {
         a.enter(join);
         fixture.journal.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(error(a.sync(a))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
         assertThat(a.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
         fixture.journal.refuse(null);
         a.enter(a.join());
@@ -162,7 +162,7 @@ class RebalanceTest {
         assertThat(b.sync().get().assignment()).isEqualTo(b.share(1));
         Reply<JoinGroupResponse> join = a.join();
         assertThat(join.isReceived()).isFalse();
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
     }
 
     @Test
@@ -170,7 +170,7 @@ class RebalanceTest {
         TestMember b = pair().get(1);
         b.metadata = TestMember.subscription("orders", "returns");
         assertThat(b.join().isReceived()).isFalse();
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
     }
 
     @Test
@@ -185,7 +185,7 @@ class RebalanceTest {
         JoinGroupResponse again = a.enter(a.join());
         assertThat(again.generationId()).isEqualTo(1);
         assertThat(again.members()).hasSize(2);
-        assertThat(fixture.phase()).isEqualTo("CompletingRebalance");
+        assertThat(fixture.state()).isEqualTo("CompletingRebalance");
     }
 
     @Test
@@ -237,7 +237,7 @@ class RebalanceTest {
         other.protocols = List.of("range");
         other.protocolType = "connect";
         assertThat(TestMember.error(other.join())).isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
     }
 
     @Test
@@ -266,7 +266,7 @@ class RebalanceTest {
         assertThat(b.generation).isEqualTo(2);
         assertThat(b.leads()).isTrue();
         assertThat(b.leave()).isEqualTo(ErrorCode.NONE);
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         GroupStored last = (GroupStored) fixture.journal.last();
         assertThat(last.stored().generation()).isEqualTo(3);
         assertThat(last.stored().members()).isEmpty();
@@ -381,7 +381,7 @@ class RebalanceTest {
 
         fixture.scheduler.advance(TestMember.SESSION_MS);
 
-        assertThat(fixture.phase()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.state()).isEqualTo("PreparingRebalance");
         assertThat(silent.enter(silent.join()).generationId()).isEqualTo(2);
     }
 }

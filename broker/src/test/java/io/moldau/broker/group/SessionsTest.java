@@ -33,9 +33,9 @@ class SessionsTest {
             assertThat(member.heartbeat()).isEqualTo(ErrorCode.NONE);
         }
         fixture.scheduler.advance(TestMember.SESSION_MS - 1);
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
         fixture.scheduler.advance(1);
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         assertThat(member.heartbeat()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     }
 
@@ -63,9 +63,9 @@ class SessionsTest {
     void anIdThatNoClientJoinsWithExpires() {
         TestMember pending = fixture.member("pending");
         pending.id = pending.send().get().memberId();
-        assertThat(fixture.phase()).isEqualTo("Empty");
+        assertThat(fixture.state()).isEqualTo("Empty");
         fixture.scheduler.advance(TestMember.SESSION_MS);
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
         assertThat(TestMember.error(pending.send())).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(fixture.journal.log()).isEmpty();
     }
@@ -128,7 +128,7 @@ class SessionsTest {
             member.sessionTimeoutMs = timeoutMs;
             assertThat(TestMember.error(member.send())).isEqualTo(ErrorCode.INVALID_SESSION_TIMEOUT);
         }
-        assertThat(fixture.phase()).isEqualTo("Dead");
+        assertThat(fixture.state()).isEqualTo("Dead");
     }
 
     @Test
@@ -214,7 +214,7 @@ class SessionsTest {
                 fixture.config,
                 new Counters<>(GroupMetric.class));
         int count = 50_000;
-        PendingMembers pending = new PendingMembers(new PendingMembers.Allowance(count));
+        PendingMembers pending = new PendingMembers(new PendingMembers.Budget(count));
         int[] checks = {0};
         Sessions sessions = new Sessions(context, new Members(), pending, new Sessions.Listener() {
             @Override

@@ -39,7 +39,7 @@ class StaticMembersTest {
         assertThat(again.generation).isEqualTo(1);
         assertThat(again.sync().get().assignment()).isEqualTo(two.share(1));
         assertThat(one.heartbeat()).isEqualTo(ErrorCode.NONE);
-        assertThat(fixture.phase()).isEqualTo("Stable");
+        assertThat(fixture.state()).isEqualTo("Stable");
         GroupStored stored = (GroupStored) fixture.journal.last();
         assertThat(stored.stored().members())
                 .extracting(member -> member.memberId())

@@ -5,7 +5,7 @@ import static io.moldau.broker.log.LogFixture.PARTITION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.checkpoint.RunEnd;
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
@@ -62,7 +62,7 @@ class DiskFailureTest {
         next.open();
         assertThat(next.report().directories())
                 .singleElement()
-                .satisfies(found -> assertThat(found.endOfLastRun()).isEqualTo(RunEnd.KILLED));
+                .satisfies(found -> assertThat(found.endOfLastRun()).isEqualTo(LastShutdown.KILLED));
         assertThat(next.log().endOffset()).isEqualTo(1);
         assertThat(next.append(next.log(), Batches.ofSize(1000, 1)).baseOffset())
                 .isEqualTo(1);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
-import io.moldau.broker.log.checkpoint.RunEnd;
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.store.LogStore;
@@ -300,7 +300,7 @@ abstract class LogContract {
         fixture.close();
         LogStore store = fixture.open();
         assertThat(fixture.report().directories())
-                .containsExactly(new StoreReport.Directory(disk.name(), RunEnd.CLEAN, 1, false));
+                .containsExactly(new StoreReport.Directory(disk.name(), LastShutdown.CLEAN, 1, false));
         assertThat(store.directories()).hasSize(1);
         Log again = fixture.log();
         assertThat(again).isNotSameAs(log);
@@ -324,7 +324,7 @@ abstract class LogContract {
         var survivor = killed();
         survivor.open();
         assertThat(survivor.report().directories())
-                .containsExactly(new StoreReport.Directory(disk.name(), RunEnd.KILLED, 1, false));
+                .containsExactly(new StoreReport.Directory(disk.name(), LastShutdown.KILLED, 1, false));
         assertThat(survivor.log().endOffset()).isEqualTo(40);
         assertThat(survivor.readAll(survivor.log(), 0)).hasSize(40);
     }

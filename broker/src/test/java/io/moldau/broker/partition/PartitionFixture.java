@@ -81,7 +81,7 @@ public final class PartitionFixture {
     private final int brokerId;
     private final Replication replication;
     final Map<String, String> topicKeys = new HashMap<>();
-    final Set<TopicPartition> elsewhere = new HashSet<>();
+    final Set<TopicPartition> redirect = new HashSet<>();
     private final List<ManualLoop> loops = new ArrayList<>();
     private Partitions partitions;
     private LogStore store;
@@ -127,7 +127,7 @@ public final class PartitionFixture {
                 scheduler.clock(),
                 replication,
                 loop -> partition -> observer.onRole(partition),
-                elsewhere::contains);
+                redirect::contains);
     }
 
     private LogStore newStore() {

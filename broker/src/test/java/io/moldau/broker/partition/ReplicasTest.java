@@ -308,7 +308,7 @@ class ReplicasTest {
 
     @Test
     void aPartitionWithoutAReplicaHereIsLedElsewhere() {
-        fixture.elsewhere.add(ONE);
+        fixture.redirect.add(ONE);
         assertThat(errorOf(ONE)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(errorOf(ZERO)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }

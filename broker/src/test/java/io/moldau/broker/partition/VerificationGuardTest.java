@@ -137,7 +137,7 @@ class VerificationGuardTest {
     void aBatchOfTheNextEpochWaitsForTheMarkerAndIsNotOutdatedByIt() {
         TransactionCheck check = new TransactionCheck() {
             @Override
-            public void ask(long producerId, short epoch, Consumer<ErrorCode> answered) {
+            public void verify(long producerId, short epoch, Consumer<ErrorCode> answered) {
                 asked.add(answered);
             }
 

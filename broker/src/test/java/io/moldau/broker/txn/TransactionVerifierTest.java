@@ -52,12 +52,12 @@ class TransactionVerifierTest {
             new SplittableRandom(1),
             true);
 
-    private void ask(String transactionalId, int epoch, TopicPartition partition) {
-        ask(transactionalId, epoch, false, partition);
+    private void verify(String transactionalId, int epoch, TopicPartition partition) {
+        verify(transactionalId, epoch, false, partition);
     }
 
-    private void ask(String transactionalId, int epoch, boolean adds, TopicPartition partition) {
-        verifier.ask(
+    private void verify(String transactionalId, int epoch, boolean adds, TopicPartition partition) {
+        verifier.verify(
                 new Transaction(transactionalId, 7, (short) epoch, adds),
                 partition,
                 error -> answers.add(transactionalId + epoch + " " + partition + " " + error));
@@ -89,10 +89,10 @@ class TransactionVerifierTest {
     @Test
     void verificationsAreBatchedInOrderWhileOneIsInFlight() {
         coordinatorSays(ErrorCode.NONE);
-        ask("a", 0, ZERO);
-        ask("a", 0, ONE);
-        ask("b", 0, ZERO);
-        ask("a", 1, ZERO);
+        verify("a", 0, ZERO);
+        verify("a", 0, ONE);
+        verify("b", 0, ZERO);
+        verify("a", 1, ZERO);
         scheduler.runReady();
         assertThat(answers).containsExactly("a0 topic-0 NONE", "a0 topic-1 NONE", "b0 topic-0 NONE", "a1 topic-0 NONE");
         List<List<AddPartitionsToTxnTransaction>> requests = coordinator.received(ApiKey.ADD_PARTITIONS_TO_TXN).stream()
@@ -111,7 +111,7 @@ class TransactionVerifierTest {
                 ErrorCode.CONCURRENT_TRANSACTIONS,
                 ErrorCode.NOT_COORDINATOR)) {
             coordinatorSays(error);
-            ask("a", 0, ZERO);
+            verify("a", 0, ZERO);
             scheduler.runReady();
         }
         assertThat(answers)
@@ -125,7 +125,7 @@ class TransactionVerifierTest {
     @Test
     void withoutACoordinatorTheErrorIsRetriable() {
         known = null;
-        ask("a", 0, ZERO);
+        verify("a", 0, ZERO);
         scheduler.runReady();
         assertThat(answers).containsExactly("a0 topic-0 NOT_ENOUGH_REPLICAS");
     }
@@ -133,7 +133,7 @@ class TransactionVerifierTest {
     @Test
     void aCoordinatorThatDisconnectsConfirmsNothing() {
         coordinator.on(ApiKey.ADD_PARTITIONS_TO_TXN, (request, header) -> null);
-        ask("a", 0, ZERO);
+        verify("a", 0, ZERO);
         scheduler.runReady();
         transport.unplug(coordinator.port());
         scheduler.runReady();
@@ -143,8 +143,8 @@ class TransactionVerifierTest {
     @Test
     void aCoordinatorWithoutTheVersionConfirmsNothing() {
         coordinator.on(ApiKey.ADD_PARTITIONS_TO_TXN, 0, 3, (request, header) -> null);
-        ask("a", 0, ZERO);
-        ask("b", 0, true, ZERO);
+        verify("a", 0, ZERO);
+        verify("b", 0, true, ZERO);
         scheduler.runReady();
         assertThat(answers).containsExactly("a0 topic-0 NONE", "b0 topic-0 TRANSACTION_ABORTABLE");
     }
@@ -153,7 +153,7 @@ class TransactionVerifierTest {
     @Test
     void aPartitionIsAddedWhenTheLastTransactionIsComplete() {
         coordinatorSays(ErrorCode.CONCURRENT_TRANSACTIONS);
-        ask("a", 1, true, ZERO);
+        verify("a", 1, true, ZERO);
         scheduler.advance(20);
         assertThat(answers).isEmpty();
         coordinatorSays(ErrorCode.NONE);
@@ -165,7 +165,7 @@ class TransactionVerifierTest {
                         .get(0)
                         .verifyOnly());
         coordinatorSays(ErrorCode.CONCURRENT_TRANSACTIONS);
-        ask("a", 2, true, ZERO);
+        verify("a", 2, true, ZERO);
         scheduler.advance(2_000);
         assertThat(answers).last().isEqualTo("a2 topic-0 NOT_ENOUGH_REPLICAS");
     }

@@ -44,7 +44,7 @@ final class GroupMembership {
     private final Heartbeats heartbeats;
     private final LeaveGroup leaveGroup;
 
-    private MemberState state = new MemberState.Outside();
+    private MemberState state = new MemberState.NotSubscribed();
     private MemberIdentity identity = MemberIdentity.NONE;
     private int step;
     private int rounds;
@@ -133,7 +133,7 @@ final class GroupMembership {
     /** The user subscribes, which may resolve an earlier refusal. */
     void onSubscribed() {
         if (state instanceof MemberState.Refused) {
-            become(new MemberState.Outside());
+            become(new MemberState.NotSubscribed());
         }
         onTopicsChanged();
     }
@@ -144,7 +144,7 @@ final class GroupMembership {
         if (subscribed == null) {
             return;
         }
-        if (state instanceof MemberState.Outside) {
+        if (state instanceof MemberState.NotSubscribed) {
             becomePreparing(false, "the subscription is new");
         } else if (state instanceof MemberState.Stable && !subscribed.equals(joinedTopics)) {
             rejoin("the subscription changed");
@@ -316,12 +316,12 @@ final class GroupMembership {
                 rejoin("the group rebalances");
             }
         } else if (error != ErrorCode.NONE && !error.isRetriable()) {
-            onExpelled(error);
+            onGenerationLost(error);
         }
     }
 
     /** The coordinator refused a request of this member in its present generation. */
-    void onExpelled(ErrorCode error) {
+    void onGenerationLost(ErrorCode error) {
         switch (error) {
             case UNKNOWN_MEMBER_ID -> becomeLost(MemberIdentity.NONE, error.message());
             case ILLEGAL_GENERATION -> becomeLost(MemberIdentity.named(identity.memberId()), error.message());
@@ -344,6 +344,6 @@ final class GroupMembership {
         leaveGroup.send(identity, reason, isJoining(), done);
         identity = MemberIdentity.NONE;
         lastAssignment = null;
-        become(new MemberState.Outside());
+        become(new MemberState.NotSubscribed());
     }
 }

@@ -4,7 +4,7 @@ package io.moldau.consumer.group;
 sealed interface MemberState {
 
     /** Not subscribed. */
-    record Outside() implements MemberState {}
+    record NotSubscribed() implements MemberState {}
 
     /**
      * The user's thread is revoking partitions before the member joins. Until then the member is in its last

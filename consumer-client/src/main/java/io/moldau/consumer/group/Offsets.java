@@ -56,7 +56,7 @@ final class Offsets {
             int attempt) {
         MemberState state = membership.state();
         MemberIdentity identity = membership.identity();
-        boolean byHand = state instanceof MemberState.Outside;
+        boolean byHand = state instanceof MemberState.NotSubscribed;
         if (state instanceof MemberState.Joining || state instanceof MemberState.Syncing) {
             listener.onCommitted(failure(ErrorCode.REBALANCE_IN_PROGRESS));
             return;
@@ -83,7 +83,7 @@ final class Offsets {
                         coordinator.onError(error);
                         if (error == ErrorCode.NONE) {
                             listener.onCommitted(null);
-                        } else if (mayPass(error, attempt) && mayRetry.getAsBoolean()) {
+                        } else if (isRetriable(error, attempt) && mayRetry.getAsBoolean()) {
                             loop.schedule(Math.max(1, backoff.delayMs(attempt)), () -> retry(identity));
                         } else {
                             // First, so that the user's thread knows of lost partitions when it handles the failure.
@@ -103,7 +103,7 @@ final class Offsets {
                 }));
     }
 
-    private static boolean mayPass(ErrorCode error, int attempt) {
+    private static boolean isRetriable(ErrorCode error, int attempt) {
         return error.isRetriable()
                 && (error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || attempt < MAX_ATTEMPTS_WITHOUT_TOPIC);
     }
@@ -118,7 +118,7 @@ final class Offsets {
                 || error == ErrorCode.ILLEGAL_GENERATION
                 || error == ErrorCode.FENCED_INSTANCE_ID;
         if (expelled && identity.isMember() && identity.equals(membership.identity())) {
-            membership.onExpelled(error);
+            membership.onGenerationLost(error);
         }
     }
 

@@ -15,7 +15,7 @@ import io.moldau.controller.policy.LeaderBalance;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.StoredTopic;
 import io.moldau.controller.policy.TopicAdoption;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
@@ -91,7 +91,7 @@ final class ActiveController implements Publisher.Listener {
         this.isrNotifications = new IsrNotifications(reads, decisions);
         this.uncleanRecoveries =
                 new UncleanRecoveries(decisions, context.publisher(), context.loop(), context.clock(), lifetime);
-        this.offlineReplicas = new OfflineReplicas(reads, decisions, unclean(), uncleanRecoveries::review);
+        this.offlineReplicas = new OfflineReplicas(reads, decisions, unclean(), uncleanRecoveries::recheck);
         this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::readBrokers);
     }
 
@@ -187,8 +187,8 @@ final class ActiveController implements Publisher.Listener {
     void suspect(int brokerId) {
         BrokerRegistration broker = decisions.image().brokers().get(brokerId);
         if (broker != null && brokerId != context.brokerId()) {
-            context.publisher().probe(broker, reach -> {
-                if (reach == Reach.REFUSED) {
+            context.publisher().probe(broker, result -> {
+                if (result == ProbeResult.REFUSED) {
                     onRefused(broker);
                 }
             });
@@ -278,7 +278,7 @@ final class ActiveController implements Publisher.Listener {
                                         + " one with the longest log leads: {}",
                                 withoutIsr);
                     }
-                    uncleanRecoveries.review();
+                    uncleanRecoveries.recheck();
                     done.run();
                 }));
     }

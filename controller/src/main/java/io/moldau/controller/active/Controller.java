@@ -15,7 +15,7 @@ import io.moldau.controller.policy.IsrChangeRequest;
 import io.moldau.controller.policy.IsrChangeResult;
 import io.moldau.controller.policy.NewPartitions;
 import io.moldau.controller.policy.NewTopic;
-import io.moldau.controller.policy.PartitionGrowth;
+import io.moldau.controller.policy.PartitionCreation;
 import io.moldau.controller.policy.Reassignment;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicCreation;
@@ -93,7 +93,7 @@ public final class Controller {
         if (event instanceof SessionEvent.Lost) {
             election.onSessionEnd();
         } else if (event instanceof SessionEvent.Resumed) {
-            election.review();
+            election.recheck();
             renew();
         }
     }
@@ -176,7 +176,7 @@ public final class Controller {
         submit(
                 ControllerEvent.TOPIC_CHANGE,
                 "add partitions to " + requests.size() + " topics",
-                image -> PartitionGrowth.decide(image, requests, validateOnly, context.random()),
+                image -> PartitionCreation.decide(image, requests, validateOnly, context.random()),
                 answered);
     }
 
@@ -239,7 +239,7 @@ public final class Controller {
                 image -> Reassignment.request(image, targets),
                 answer -> {
                     if (answer.isPresent() && active != null) {
-                        active.reassignments().follow(targets.keySet());
+                        active.reassignments().track(targets.keySet());
                     }
                     answered.accept(answer);
                 });
@@ -298,7 +298,7 @@ public final class Controller {
             if (active != null) {
                 active.suspect(brokerId);
             } else {
-                election.depose(brokerId);
+                election.replaceController(brokerId);
             }
         });
     }

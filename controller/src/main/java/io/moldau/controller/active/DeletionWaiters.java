@@ -26,7 +26,7 @@ final class DeletionWaiters {
     }
 
     /** Notifies the requests whose topic is not being deleted any more. */
-    void review(ClusterImage image) {
+    void recheck(ClusterImage image) {
         List<Runnable> due = new ArrayList<>();
         waiting.entrySet().removeIf(entry -> {
             boolean deleted = !image.deleting().contains(entry.getKey());

@@ -85,16 +85,16 @@ final class Election {
         onSessionEnd();
         session = new Lifetime();
         mayReplaceOurself = true;
-        contend();
+        runForElection();
     }
 
     /**
      * Reads the controller's node again, after a reconnection or a refused write, and stands for election if there is
      * none.
      */
-    void review() {
+    void recheck() {
         if (!session.hasEnded()) {
-            contend();
+            runForElection();
         }
     }
 
@@ -111,7 +111,7 @@ final class Election {
      * Replaces a controller whose process is gone although its session is alive. If it is not gone, the new controller
      * epoch fences it.
      */
-    void depose(int controllerId) {
+    void replaceController(int controllerId) {
         if (role.equals(new Role.Standby(controllerId)) && controllerId != brokerId) {
             store.read(StorePaths.CONTROLLER, session.bind(read -> {
                 if (read.isDone()
@@ -158,11 +158,11 @@ final class Election {
         } else if (!outcome.failedWith(StoreError.CONNECTION_LOSS)) {
             // Another broker was elected, or an earlier renewal succeeded whose answer was lost.
             become(new Role.Idle());
-            contend();
+            runForElection();
         }
     }
 
-    private void contend() {
+    private void runForElection() {
         boolean watches = !controllerWatched;
         controllerWatched = true;
         Runnable watch = watches ? session.bind(this::onControllerChanged) : MetadataStore.NO_WATCH;
@@ -172,14 +172,14 @@ final class Election {
             } else if (controllerWatched) {
                 onController(read.value());
             } else {
-                contend(); // the read that should have set the watch failed
+                runForElection(); // the read that should have set the watch failed
             }
         }));
     }
 
     private void onControllerChanged() {
         controllerWatched = false;
-        contend();
+        runForElection();
     }
 
     private void onController(Optional<StoredNode> controller) {
@@ -237,13 +237,13 @@ final class Election {
         LOG.error("{} is no number: there is no controller until it is one", StorePaths.CONTROLLER_EPOCH);
         Runnable changed = session.bind(() -> {
             epochWatched = false;
-            contend();
+            runForElection();
         });
         store.read(StorePaths.CONTROLLER_EPOCH, changed, session.bind(read -> {
             epochWatched &= read.isDone();
             if (read.isDone()
                     && read.value().filter(node -> epoch(node) == UNKNOWN).isEmpty()) {
-                contend();
+                runForElection();
             }
         }));
     }
@@ -263,7 +263,7 @@ final class Election {
             } else if (unchanged && !(role instanceof Role.Elected)) {
                 become(new Role.Elected(new ElectedEpoch(epoch(epochNode), epochNode.version(), OptionalInt.empty())));
             } else if (read.isDone() && !unchanged) {
-                contend();
+                runForElection();
             }
         }));
     }
@@ -282,7 +282,7 @@ final class Election {
             if (outcome.isDone()) {
                 become(new Role.Elected(next));
             } else if (!outcome.failedWith(StoreError.CONNECTION_LOSS)) {
-                contend();
+                runForElection();
             }
             // After a lost connection the outcome is unknown: the reconnection leads to a review.
         }));

@@ -34,8 +34,8 @@ record EpochReads(MetadataStore store, Lifetime lifetime, Consumer<Outcome<?>> o
      *
      * @param onNodes receives them by path, at least one; a node that is handled and not deleted yet may come again
      */
-    void follow(String parent, Consumer<Map<String, StoredNode>> onNodes) {
-        store.children(parent, lifetime.bind(() -> follow(parent, onNodes)), then(names -> {
+    void watchNotifications(String parent, Consumer<Map<String, StoredNode>> onNodes) {
+        store.children(parent, lifetime.bind(() -> watchNotifications(parent, onNodes)), then(names -> {
             if (!names.isEmpty()) {
                 List<String> paths =
                         names.stream().map(name -> parent + "/" + name).toList();

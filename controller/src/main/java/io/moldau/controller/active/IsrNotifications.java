@@ -32,7 +32,7 @@ final class IsrNotifications {
 
     /** Handles the notifications in the store and each that follows. */
     void watch() {
-        reads.follow(StorePaths.ISR_CHANGES, this::readTopics);
+        reads.watchNotifications(StorePaths.ISR_CHANGES, this::readTopics);
     }
 
     private void readTopics(Map<String, StoredNode> notifications) {

@@ -46,7 +46,7 @@ final class OfflineReplicas {
 
     /** Handles the notifications in the store and each that follows. */
     void watch() {
-        reads.follow(StorePaths.LOG_DIR_EVENTS, this::onNotifications);
+        reads.watchNotifications(StorePaths.LOG_DIR_EVENTS, this::onNotifications);
     }
 
     private void onNotifications(Map<String, StoredNode> notifications) {

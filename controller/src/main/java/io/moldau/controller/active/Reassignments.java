@@ -2,7 +2,7 @@ package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.policy.Reassignment;
-import io.moldau.controller.policy.ReplicaGrowth;
+import io.moldau.controller.policy.ReplicationFactorIncrease;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -39,21 +39,22 @@ final class Reassignments {
 
     /** Adds replicas to partitions that have too few because they were created while few brokers were live. */
     void grow(Map<String, Integer> replicationFactors) {
-        if (ReplicaGrowth.targets(decisions.image(), replicationFactors).isEmpty()) {
+        if (ReplicationFactorIncrease.targets(decisions.image(), replicationFactors)
+                .isEmpty()) {
             return;
         }
         decisions.submit(
                 ControllerEvent.PARTITION_REASSIGNMENT,
                 "more replicas for " + replicationFactors.keySet(),
-                image -> Reassignment.request(image, ReplicaGrowth.targets(image, replicationFactors)),
+                image -> Reassignment.request(image, ReplicationFactorIncrease.targets(image, replicationFactors)),
                 begun -> begun.ifPresent(partitions -> {
                     LOG.info("more brokers are live: adds replicas to {}", partitions.keySet());
-                    follow(partitions.keySet());
+                    track(partitions.keySet());
                 }));
     }
 
     /** Follows partitions for which a reassignment may have begun. */
-    void follow(Collection<TopicPartition> partitions) {
+    void track(Collection<TopicPartition> partitions) {
         running.addAll(partitions);
         advance(decisions.image());
     }

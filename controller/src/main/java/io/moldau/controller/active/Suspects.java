@@ -1,7 +1,7 @@
 package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
@@ -72,15 +72,15 @@ final class Suspects {
     private void probeLater(BrokerRegistration broker) {
         loop.schedule(PROBE_MS, lifetime.bind(() -> {
             if (isSuspect(broker)) {
-                publisher.probe(broker, lifetime.bind(reach -> onProbed(broker, reach)));
+                publisher.probe(broker, lifetime.bind(result -> onProbed(broker, result)));
             }
         }));
     }
 
-    private void onProbed(BrokerRegistration broker, Reach reach) {
+    private void onProbed(BrokerRegistration broker, ProbeResult result) {
         if (!isSuspect(broker)) {
             return;
-        } else if (reach == Reach.ACCEPTED) {
+        } else if (result == ProbeResult.ACCEPTED) {
             LOG.info("broker {} accepts connections again", broker.id());
             suspects.remove(broker.id());
             onReturned.run();

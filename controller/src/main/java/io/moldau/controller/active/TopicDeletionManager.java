@@ -76,7 +76,7 @@ final class TopicDeletionManager {
 
     /** Begins the deletions that are possible now, and abandons those with a broker that died. */
     void advance(ClusterImage image) {
-        waiters.review(image);
+        waiters.recheck(image);
         attempts.entrySet().removeIf(entry -> isStale(image, entry.getKey(), entry.getValue()));
         suspended.removeIf(name -> !image.deleting().contains(name));
         for (String name : image.deleting()) {

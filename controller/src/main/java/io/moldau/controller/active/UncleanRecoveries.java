@@ -54,7 +54,7 @@ final class UncleanRecoveries {
     }
 
     /** To be called when brokers have come or gone, or replicas have gone offline. */
-    void review() {
+    void recheck() {
         ClusterImage image = decisions.image();
         Map<Integer, Map<TopicPartition, LogEnd>> answers = new HashMap<>();
         logs = answers;
@@ -77,7 +77,7 @@ final class UncleanRecoveries {
         if (sinceMs.size() < partitions.size()) {
             long nowMs = clock.monotonicMs();
             partitions.forEach(partition -> sinceMs.putIfAbsent(partition, nowMs));
-            loop.schedule(MAX_WAIT_MS, lifetime.bind(this::review));
+            loop.schedule(MAX_WAIT_MS, lifetime.bind(this::recheck));
         }
     }
 

@@ -67,10 +67,10 @@ final class WrittenReassignments {
                 ControllerEvent.PARTITION_REASSIGNMENT,
                 "written reassignment of " + targets.size() + " partitions",
                 image -> Reassignment.request(image, targets),
-                done -> done.ifPresent(results -> follow(node.version(), results)));
+                done -> done.ifPresent(results -> track(node.version(), results)));
     }
 
-    private void follow(int version, Map<TopicPartition, Result<Boolean>> results) {
+    private void track(int version, Map<TopicPartition, Result<Boolean>> results) {
         Set<TopicPartition> accepted = new LinkedHashSet<>();
         results.forEach((partition, result) -> {
             if (result.rejection() == null) {
@@ -80,7 +80,7 @@ final class WrittenReassignments {
             }
         });
         running = new Written(version, accepted);
-        reassignments.follow(accepted);
+        reassignments.track(accepted);
         advance(decisions.image());
     }
 

@@ -34,16 +34,16 @@ public final class BrokerRegistrar {
     private final Loop loop;
     private final int brokerId;
     private BrokerNode node;
-    private final long patienceMs;
+    private final long maxWaitMs;
     private int attempt;
 
-    /** @param patienceMs how long to wait for the end of another registration: a session timeout, and a little more */
-    public BrokerRegistrar(MetadataStore store, Loop loop, int brokerId, BrokerNode node, long patienceMs) {
+    /** @param maxWaitMs how long to wait for the end of another registration: a session timeout, and a little more */
+    public BrokerRegistrar(MetadataStore store, Loop loop, int brokerId, BrokerNode node, long maxWaitMs) {
         this.store = store;
         this.loop = loop;
         this.brokerId = brokerId;
         this.node = node;
-        this.patienceMs = patienceMs;
+        this.maxWaitMs = maxWaitMs;
     }
 
     /**
@@ -106,7 +106,7 @@ public final class BrokerRegistrar {
     private final class Attempt {
         private final int number;
         private final Consumer<Outcome<BrokerRegistration>> done;
-        private boolean patient = true;
+        private boolean mayWait = true;
         private boolean ended;
         private Loop.Timer giveUp = () -> {};
 
@@ -119,20 +119,20 @@ public final class BrokerRegistrar {
             String path = StorePaths.broker(brokerId);
             store.commit(List.of(StoreOp.createEphemeral(path, node.encode())), outcome -> {
                 if (outcome.isDone() || outcome.failedWith(StoreError.NODE_EXISTS)) {
-                    look();
+                    readRegistration();
                 } else {
                     end(outcome.refusal());
                 }
             });
         }
 
-        private void look() {
+        private void readRegistration() {
             store.read(StorePaths.broker(brokerId), this::onHolderChanged, this::onHolder);
         }
 
         private void onHolderChanged() {
             if (!ended) {
-                look();
+                readRegistration();
             }
         }
 
@@ -160,7 +160,7 @@ public final class BrokerRegistrar {
             } else if (ours || endpoints.equals(node.endpoints())) {
                 LOG.info("broker {} replaces the registration of its killed process", brokerId);
                 replace(holder);
-            } else if (patient) {
+            } else if (mayWait) {
                 await(endpoints);
             }
         }
@@ -169,18 +169,18 @@ public final class BrokerRegistrar {
             String path = StorePaths.broker(brokerId);
             store.commit(
                     List.of(new StoreOp.Delete(path, holder.version()), StoreOp.createEphemeral(path, node.encode())),
-                    outcome -> look());
+                    outcome -> readRegistration());
         }
 
         private void await(List<Endpoint> holder) {
-            patient = false;
+            mayWait = false;
             LOG.warn(
                     "broker id {} is registered at {}: waits up to {} ms for the end of that session",
                     brokerId,
                     holder,
-                    patienceMs);
+                    maxWaitMs);
             giveUp = loop.schedule(
-                    patienceMs,
+                    maxWaitMs,
                     () -> end(Outcome.refused(
                             StoreError.NODE_EXISTS,
                             "broker id " + brokerId + " is taken by a live broker at " + holder

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 public interface BrokerChannel {
 
     /** The outcome of an attempt to connect to a broker. */
-    enum Reach {
+    enum ProbeResult {
         /** The broker accepts connections. */
         ACCEPTED,
         /** The machine refuses the connection: no process listens on the port. */
@@ -43,5 +43,5 @@ public interface BrokerChannel {
      *
      * @param reached receives the outcome once, and never before this method returns
      */
-    void probe(BrokerRegistration broker, Consumer<Reach> reached);
+    void probe(BrokerRegistration broker, Consumer<ProbeResult> reached);
 }

@@ -2,7 +2,7 @@ package io.moldau.controller.publish;
 
 import io.moldau.config.Endpoint;
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
@@ -86,10 +86,10 @@ public final class NetworkChannel implements BrokerChannel {
     }
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<Reach> reached) {
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
         Optional<Endpoint> endpoint = endpoint(broker);
         if (endpoint.isEmpty()) {
-            dialer.loop().execute(() -> reached.accept(Reach.SILENT));
+            dialer.loop().execute(() -> reached.accept(ProbeResult.SILENT));
             return;
         }
         dialer.transport()
@@ -105,10 +105,10 @@ public final class NetworkChannel implements BrokerChannel {
     /** Opens a connection and closes it again. */
     private static final class Probe implements ConnectionHandler {
 
-        private final Consumer<Reach> reached;
+        private final Consumer<ProbeResult> reached;
         private boolean accepted;
 
-        Probe(Consumer<Reach> reached) {
+        Probe(Consumer<ProbeResult> reached) {
             this.reached = reached;
         }
 
@@ -126,9 +126,9 @@ public final class NetworkChannel implements BrokerChannel {
         @Override
         public void onClosed(@Nullable Throwable cause) {
             if (accepted) {
-                reached.accept(Reach.ACCEPTED);
+                reached.accept(ProbeResult.ACCEPTED);
             } else {
-                reached.accept(cause instanceof ConnectionRefusedException ? Reach.REFUSED : Reach.SILENT);
+                reached.accept(cause instanceof ConnectionRefusedException ? ProbeResult.REFUSED : ProbeResult.SILENT);
             }
         }
     }

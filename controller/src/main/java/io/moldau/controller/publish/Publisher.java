@@ -76,7 +76,7 @@ public final class Publisher {
     }
 
     /** Tries whether a broker accepts connections, without a request. */
-    public void probe(BrokerRegistration broker, Consumer<BrokerChannel.Reach> reached) {
+    public void probe(BrokerRegistration broker, Consumer<BrokerChannel.ProbeResult> reached) {
         channel.probe(broker, reached);
     }
 

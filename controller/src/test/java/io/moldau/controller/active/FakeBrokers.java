@@ -2,7 +2,7 @@ package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.publish.BrokerChannel;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogEndsRequest;
@@ -107,8 +107,8 @@ final class FakeBrokers implements BrokerChannel {
     }
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<Reach> reached) {
-        loop.execute(() -> reached.accept(refusing.contains(broker.id()) ? Reach.REFUSED : Reach.ACCEPTED));
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
+        loop.execute(() -> reached.accept(refusing.contains(broker.id()) ? ProbeResult.REFUSED : ProbeResult.ACCEPTED));
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.moldau.controller.active.ControllerContext;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.policy.LeaderPolicy;
 import io.moldau.controller.publish.BrokerChannel;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.MemoryStore;
@@ -95,6 +95,6 @@ class BrokerLifecycleTest extends StoreFixture {
         public void send(int brokerId, ApiMessage request, Consumer<ApiMessage> onResponse) {}
 
         @Override
-        public void probe(BrokerRegistration broker, Consumer<Reach> reached) {}
+        public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {}
     }
 }

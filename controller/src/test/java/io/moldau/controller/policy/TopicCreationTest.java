@@ -61,7 +61,7 @@ class TopicCreationTest {
         int most = TopicCreation.MAX_PARTITIONS_PER_REQUEST;
         List<NewPartitions> requests = List.of(
                 new NewPartitions("a", most / 2 + 1, List.of()), new NewPartitions("b", most / 2 + 2, List.of()));
-        assertThat(PartitionGrowth.decide(cluster(1, "a", "b"), requests, true, new Random(1)))
+        assertThat(PartitionCreation.decide(cluster(1, "a", "b"), requests, true, new Random(1)))
                 .extracting(Decision::answer, InstanceOfAssertFactories.list(Result.class))
                 .extracting(result -> result.error())
                 .containsExactly(ErrorCode.NONE, ErrorCode.INVALID_PARTITIONS);

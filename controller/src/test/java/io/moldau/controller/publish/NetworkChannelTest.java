@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.publish.BrokerChannel.Reach;
+import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataRequest;
@@ -192,12 +192,12 @@ class NetworkChannelTest {
 
     @Test
     void aProbeReportsWhetherConnectionsAreAccepted() {
-        List<Reach> reached = new ArrayList<>();
+        List<ProbeResult> reached = new ArrayList<>();
         loop.call(() -> channel.probe(registration(1), reached::add));
         scheduler.runReady();
         transport.unplug(broker.port());
         loop.call(() -> channel.probe(registration(1), reached::add));
         scheduler.runReady();
-        assertThat(reached).containsExactly(Reach.ACCEPTED, Reach.REFUSED);
+        assertThat(reached).containsExactly(ProbeResult.ACCEPTED, ProbeResult.REFUSED);
     }
 }

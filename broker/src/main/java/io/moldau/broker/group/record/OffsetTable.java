@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The committed offsets of one group, by topic and partition. Belongs to its {@link GroupState}. */
+/** The committed offsets of one group, by topic and partition. Belongs to its {@link StoredGroups}. */
 public final class OffsetTable {
 
     static final OffsetTable EMPTY = new OffsetTable();

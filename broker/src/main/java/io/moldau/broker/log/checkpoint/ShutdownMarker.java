@@ -68,10 +68,10 @@ public record ShutdownMarker(boolean clean, @Nullable String bootId) {
     }
 
     /** How the last run ended, seen from the current boot. */
-    public RunEnd endOfLastRun(String currentBootId) {
+    public LastShutdown endOfLastRun(String currentBootId) {
         if (clean) {
-            return RunEnd.CLEAN;
+            return LastShutdown.CLEAN;
         }
-        return currentBootId.equals(bootId) ? RunEnd.KILLED : RunEnd.CRASHED;
+        return currentBootId.equals(bootId) ? LastShutdown.KILLED : LastShutdown.CRASHED;
     }
 }

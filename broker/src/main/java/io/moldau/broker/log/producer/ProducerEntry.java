@@ -21,10 +21,10 @@ final class ProducerEntry {
     private int coordinatorEpoch = -1;
     private long lastTimestamp = RecordBatch.NO_TIMESTAMP;
 
-    /** Whether a batch or marker was added since the last call of {@link #isSilentFor}. */
+    /** Whether a batch or marker was added since the last call of {@link #isIdleFor}. */
     private boolean active = true;
 
-    private long silentSinceMs;
+    private long idleSinceMs;
 
     /** First offset of the open transaction, or {@link #NO_OFFSET}. */
     private long txnFirstOffset = NO_OFFSET;
@@ -61,12 +61,12 @@ final class ProducerEntry {
     }
 
     /** Whether nothing was added for so long. The time counts from the first call after the last batch or marker. */
-    boolean isSilentFor(long durationMs, long nowMs) {
+    boolean isIdleFor(long durationMs, long nowMs) {
         if (active) {
             active = false;
-            silentSinceMs = nowMs;
+            idleSinceMs = nowMs;
         }
-        return nowMs - silentSinceMs >= durationMs;
+        return nowMs - idleSinceMs >= durationMs;
     }
 
     int coordinatorEpoch() {
@@ -133,8 +133,8 @@ final class ProducerEntry {
         return -1;
     }
 
-    AppendedBefore appended(int slot) {
-        return new AppendedBefore(lastOffsets[slot] - offsetDeltas[slot], lastOffsets[slot], timestamps[slot]);
+    DuplicateBatch appended(int slot) {
+        return new DuplicateBatch(lastOffsets[slot] - offsetDeltas[slot], lastOffsets[slot], timestamps[slot]);
     }
 
     /**
@@ -148,9 +148,9 @@ final class ProducerEntry {
     }
 
     /** The position of a batch before the window: all that is known is that it ends before the window begins. */
-    AppendedBefore appendedBeforeWindow() {
+    DuplicateBatch appendedBeforeWindow() {
         int oldest = next;
-        return new AppendedBefore(NO_OFFSET, lastOffsets[oldest] - offsetDeltas[oldest] - 1, RecordBatch.NO_TIMESTAMP);
+        return new DuplicateBatch(NO_OFFSET, lastOffsets[oldest] - offsetDeltas[oldest] - 1, RecordBatch.NO_TIMESTAMP);
     }
 
     private int oldestSequence() {

@@ -46,7 +46,7 @@ public final class ProducerStates {
      *     older retry that is unknown, and for a new epoch that does not start at 0; INVALID_TXN_STATE for a batch
      *     outside of the producer's open transaction
      */
-    public @Nullable AppendedBefore check(RecordBatch batch) {
+    public @Nullable DuplicateBatch check(RecordBatch batch) {
         ProducerEntry entry = batch.hasProducerId() ? producers.get(batch.producerId()) : null;
         if (entry == null) {
             return null;
@@ -223,7 +223,7 @@ public final class ProducerStates {
     public void expire(long nowMs, long expirationMs) {
         for (Iterator<ProducerEntry> all = producers.values().iterator(); all.hasNext(); ) {
             ProducerEntry entry = all.next();
-            if (entry.isSilentFor(expirationMs, nowMs) && !entry.isInTransaction()) {
+            if (entry.isIdleFor(expirationMs, nowMs) && !entry.isInTransaction()) {
                 all.remove();
             }
         }

@@ -1,9 +1,9 @@
 package io.moldau.broker.log.recovery;
 
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import io.moldau.broker.log.checkpoint.RunEnd;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
@@ -42,10 +42,10 @@ public final class PartitionCheck {
     private final List<Damage> found = new ArrayList<>();
     private long bytes;
 
-    /** @param lastRun how the last run on the directory ended, or that one is going on: {@link RunEnd#KILLED} */
-    public PartitionCheck(LogDir dir, RunEnd lastRun) {
+    /** @param lastRun how the last run on the directory ended, or that one is going on: {@link LastShutdown#KILLED} */
+    public PartitionCheck(LogDir dir, LastShutdown lastRun) {
         this.dir = dir;
-        this.clean = lastRun == RunEnd.CLEAN;
+        this.clean = lastRun == LastShutdown.CLEAN;
     }
 
     /** The bytes of records read so far. */

@@ -74,7 +74,7 @@ public final class SegmentRecovery {
             throws IOException {
         long appendedMs = segment.lastAppendMs();
         segment.startOver();
-        segment.transactions().distrust();
+        segment.transactions().markIncomplete();
         segment.start(cursor, 0, fileBytes);
         gapPosition = -1;
         try {

@@ -79,7 +79,7 @@ public final class TransactionIndex {
     }
 
     /** Marks the index as incomplete: the caller has to {@link #startOver start over}. */
-    public void distrust() {
+    public void markIncomplete() {
         complete = false;
     }
 
@@ -159,7 +159,7 @@ public final class TransactionIndex {
         try {
             kept = firstEndingFrom(offset);
         } catch (CorruptSegmentException e) {
-            distrust();
+            markIncomplete();
             return;
         }
         if (kept < entries) {

@@ -1,8 +1,8 @@
 package io.moldau.broker.log.store;
 
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
-import io.moldau.broker.log.checkpoint.RunEnd;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.directory.LogDir;
@@ -75,7 +75,7 @@ final class DirectoryRun {
             if (!dir.lacksTransactions()) {
                 dir.markTransactionsIndexed();
             }
-            if (last.endOfLastRun(bootId) == RunEnd.CRASHED) {
+            if (last.endOfLastRun(bootId) == LastShutdown.CRASHED) {
                 dir.markLostWrites();
             } else {
                 ShutdownMarker.start(disk, bootId);
@@ -144,7 +144,7 @@ final class DirectoryRun {
     }
 
     /** How the run before this one ended. */
-    RunEnd endOfLastRun() {
+    LastShutdown endOfLastRun() {
         return last.endOfLastRun(bootId);
     }
 

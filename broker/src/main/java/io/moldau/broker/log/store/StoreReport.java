@@ -1,6 +1,6 @@
 package io.moldau.broker.log.store;
 
-import io.moldau.broker.log.checkpoint.RunEnd;
+import io.moldau.broker.log.checkpoint.LastShutdown;
 import java.util.List;
 
 /** What a start found in the log directories. */
@@ -13,7 +13,7 @@ public record StoreReport(List<Directory> directories) {
      * @param lostWrites whether its replicas may lack records: the machine crashed, a sync failed, or damage was cut
      *     off. They must catch up before they count as in sync
      */
-    public record Directory(String name, RunEnd endOfLastRun, int logs, boolean lostWrites) {
+    public record Directory(String name, LastShutdown endOfLastRun, int logs, boolean lostWrites) {
 
         /** For the broker's log. */
         @Override
@@ -22,7 +22,7 @@ public record StoreReport(List<Directory> directories) {
         }
 
         private String lastStop() {
-            if (endOfLastRun != RunEnd.CLEAN && logs == 0) {
+            if (endOfLastRun != LastShutdown.CLEAN && logs == 0) {
                 return "which is empty";
             }
             return switch (endOfLastRun) {

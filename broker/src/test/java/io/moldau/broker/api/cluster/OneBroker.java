@@ -115,8 +115,8 @@ public final class OneBroker implements BrokerChannel {
     public void connect(Collection<BrokerRegistration> live, Consumer<BrokerRegistration> onRefused) {}
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<Reach> reached) {
-        loop.execute(() -> reached.accept(Reach.ACCEPTED));
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
+        loop.execute(() -> reached.accept(ProbeResult.ACCEPTED));
     }
 
     @Override

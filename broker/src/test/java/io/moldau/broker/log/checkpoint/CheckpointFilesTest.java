@@ -194,9 +194,9 @@ class CheckpointFilesTest {
 
     @Test
     void onlyACleanStopOrTheSameBootKeepsUnforcedWrites() {
-        assertThat(new ShutdownMarker(true, "a").endOfLastRun("b")).isEqualTo(RunEnd.CLEAN);
-        assertThat(new ShutdownMarker(false, "a").endOfLastRun("a")).isEqualTo(RunEnd.KILLED);
-        assertThat(new ShutdownMarker(false, "a").endOfLastRun("b")).isEqualTo(RunEnd.CRASHED);
-        assertThat(new ShutdownMarker(false, null).endOfLastRun("b")).isEqualTo(RunEnd.CRASHED);
+        assertThat(new ShutdownMarker(true, "a").endOfLastRun("b")).isEqualTo(LastShutdown.CLEAN);
+        assertThat(new ShutdownMarker(false, "a").endOfLastRun("a")).isEqualTo(LastShutdown.KILLED);
+        assertThat(new ShutdownMarker(false, "a").endOfLastRun("b")).isEqualTo(LastShutdown.CRASHED);
+        assertThat(new ShutdownMarker(false, null).endOfLastRun("b")).isEqualTo(LastShutdown.CRASHED);
     }
 }

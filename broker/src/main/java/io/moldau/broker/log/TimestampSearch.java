@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the batch that the search has reached: all records before it are older, so a consumer that starts there reads some
  * older records first and misses none.
  */
-final class TimestampLookup {
+final class TimestampSearch {
 
     /** The bytes that one search may read and decompress: several batches of usual size, some tens of milliseconds. */
     static final int MAX_BYTES = 16 << 20;
@@ -38,7 +38,7 @@ final class TimestampLookup {
     private int bytesLeft = MAX_BYTES;
 
     /** @param fromOffset records before it are ignored */
-    TimestampLookup(SegmentList segments, BatchCursor cursor, long fromOffset) {
+    TimestampSearch(SegmentList segments, BatchCursor cursor, long fromOffset) {
         this.segments = segments;
         this.cursor = cursor;
         this.fromOffset = fromOffset;
@@ -72,18 +72,18 @@ final class TimestampLookup {
 
     /** The first record with the largest timestamp, or the youngest one of the batch whose header claims to have it. */
     @Nullable
-    TimestampedOffset youngest() throws IOException {
-        Segment youngest = null;
+    TimestampedOffset maxTimestamp() throws IOException {
+        Segment maxTimestamp = null;
         long largest = RecordBatch.NO_TIMESTAMP;
         for (int i = Math.max(0, segments.floor(fromOffset)); i < segments.size(); i++) {
             long timestamp = largestIn(segments.get(i));
             if (timestamp > largest) {
                 largest = timestamp;
-                youngest = segments.get(i);
+                maxTimestamp = segments.get(i);
             }
         }
-        return youngest != null && youngest.seekTimestamp(cursor, largest, fromOffset)
-                ? search(youngest, this::youngestOf)
+        return maxTimestamp != null && maxTimestamp.seekTimestamp(cursor, largest, fromOffset)
+                ? search(maxTimestamp, this::youngestOf)
                 : null;
     }
 
@@ -117,14 +117,15 @@ final class TimestampLookup {
     }
 
     private @Nullable LogRecord youngestOf(RecordIterator records) {
-        LogRecord youngest = null;
+        LogRecord maxTimestamp = null;
         while (records.hasNext()) {
             LogRecord record = records.next();
-            if (record.offset() >= fromOffset && (youngest == null || record.timestamp() > youngest.timestamp())) {
-                youngest = record;
+            if (record.offset() >= fromOffset
+                    && (maxTimestamp == null || record.timestamp() > maxTimestamp.timestamp())) {
+                maxTimestamp = record;
             }
         }
-        return youngest;
+        return maxTimestamp;
     }
 
     /**

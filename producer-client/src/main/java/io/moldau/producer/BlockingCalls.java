@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The application's calls that wait for a step of a transaction. A step goes on after a timeout: the same call, made
  * again, returns its result, and no other call is possible before. Application's threads, one at a time.
  */
-final class TransactionCalls {
+final class BlockingCalls {
 
     /** A call that timed out or was interrupted, so that the application has not received its result. */
     private record Unfinished(String name, CompletableFuture<Void> done) {}
@@ -26,7 +26,7 @@ final class TransactionCalls {
     private volatile @Nullable Unfinished unfinished;
 
     /** @param drain takes the records that were sent before; runs on the loop */
-    TransactionCalls(Transactions transactions, Loop loop, Runnable drain, long maxWaitMs) {
+    BlockingCalls(Transactions transactions, Loop loop, Runnable drain, long maxWaitMs) {
         this.transactions = transactions;
         this.loop = loop;
         this.drain = drain;

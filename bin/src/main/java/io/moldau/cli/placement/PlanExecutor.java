@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * Carries out a {@link Plan} and waits for its end. The cluster itself moves the replicas: when this process ends
  * early, the move goes on, and with it the throttle, which the next command removes.
  */
-final class Mover {
+final class PlanExecutor {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final long REPORT_MS = 5000;
@@ -45,7 +45,7 @@ final class Mover {
     private final Pause pause;
 
     /** @param err receives the progress */
-    Mover(Admin admin, PrintStream err, InstantSource clock, Pause pause) {
+    PlanExecutor(Admin admin, PrintStream err, InstantSource clock, Pause pause) {
         this.admin = admin;
         this.throttle = new Throttle(admin, err);
         this.err = err;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Collects facts about a cluster. A request that fails leaves its facts empty and is reported as a gap, because a
  * cluster with a fault seldom answers everything.
  */
-final class Survey {
+final class FactCollector {
 
     /** Between two looks at replicas that copy: a few fetches at least. */
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
@@ -60,15 +60,15 @@ final class Survey {
             "retention.ms",
             "retention.bytes",
             "segment.bytes",
-            Settings.LEADER_THROTTLE,
-            Settings.FOLLOWER_THROTTLE);
+            ClusterSettings.LEADER_THROTTLE,
+            ClusterSettings.FOLLOWER_THROTTLE);
 
     private final Admin admin;
     private final InstantSource clock;
     private final Pause pause;
     private final List<String> gaps = new ArrayList<>();
 
-    Survey(Admin admin, InstantSource clock, Pause pause) {
+    FactCollector(Admin admin, InstantSource clock, Pause pause) {
         this.admin = admin;
         this.clock = clock;
         this.pause = pause;
@@ -85,7 +85,7 @@ final class Survey {
      * @param topicKeys the settings of topics to read
      * @throws UnreachableException if no broker answers
      */
-    Facts survey(Set<String> topicKeys) {
+    Facts collect(Set<String> topicKeys) {
         ClusterDescription cluster = ClusterOptions.await(admin.cluster());
         Map<Integer, CompletableFuture<Probe>> probing = new TreeMap<>();
         cluster.brokers()
@@ -101,9 +101,9 @@ final class Survey {
         List<Integer> answering = answering(probes);
         Map<TopicPartition, Reassignment> reassignments = cluster.controller() < 0
                 ? Map.of()
-                : ask("the reassignments", admin.partitions().reassignments(), Map.of());
+                : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
         Map<String, Map<String, ConfigValue>> topicSettings = new HashMap<>();
-        ask("the settings of topics", topics, Map.<ConfigResource, List<ConfigValue>>of())
+        awaitOr("the settings of topics", topics, Map.<ConfigResource, List<ConfigValue>>of())
                 .forEach((topic, values) -> topicSettings.put(topic.name(), byKey(values)));
         return Facts.of(
                 clock.instant(),
@@ -112,7 +112,7 @@ final class Survey {
                 reassignments,
                 copying(cluster, answering),
                 directories(answering),
-                new Settings(topicSettings, Map.of()));
+                new ClusterSettings(topicSettings, Map.of()));
     }
 
     /** The brokers that can be asked; a request to any other would only end with its timeout. */
@@ -129,8 +129,8 @@ final class Survey {
      *
      * @param remote whether the bootstrap servers are other machines
      */
-    Facts surveyAll(boolean remote) {
-        Facts now = survey(TOPIC_KEYS);
+    Facts collectAll(boolean remote) {
+        Facts now = collect(TOPIC_KEYS);
         List<Integer> answering = answering(now.probes());
         Map<TopicPartition, PartitionDescription> partitions = now.partitions();
         List<TopicPartition> led = partitions.entrySet().stream()
@@ -141,7 +141,7 @@ final class Survey {
         Map<Integer, Map<String, ConfigValue>> brokers = new TreeMap<>();
         answering.forEach(id -> brokers.put(
                 id,
-                byKey(ask(
+                byKey(awaitOr(
                         "the settings of broker " + id,
                         admin.configs().describe(ConfigResource.broker(id)),
                         List.<ConfigValue>of()))));
@@ -152,10 +152,10 @@ final class Survey {
                 now.reassignments(),
                 now.copying(),
                 now.directories(),
-                new Settings(now.settings().topics(), brokers),
+                new ClusterSettings(now.settings().topics(), brokers),
                 remote,
                 bytesPerHour(led, now.directories(), nowMs - RATE_HOURS * HOUR_MS),
-                List.copyOf(ask(
+                List.copyOf(awaitOr(
                                 "records with timestamps in the future",
                                 admin.logs().offsetsAt(led, nowMs + HOUR_MS),
                                 Map.<TopicPartition, Long>of())
@@ -169,10 +169,10 @@ final class Survey {
     private Map<TopicPartition, Long> bytesPerHour(
             List<TopicPartition> led, List<LogDirDescription> directories, long sinceMs) {
         Map<TopicPartition, Long> recent =
-                ask("how fast logs grow", admin.logs().offsetsAt(led, sinceMs), Map.of());
-        Map<TopicPartition, Long> ends =
-                ask("the ends of the logs", admin.logs().ends(recent.keySet()).thenApply(Answers::all), Map.of());
-        Map<TopicPartition, Long> starts = ask(
+                awaitOr("how fast logs grow", admin.logs().offsetsAt(led, sinceMs), Map.of());
+        Map<TopicPartition, Long> ends = awaitOr(
+                "the ends of the logs", admin.logs().ends(recent.keySet()).thenApply(Answers::all), Map.of());
+        Map<TopicPartition, Long> starts = awaitOr(
                 "the starts of the logs", admin.logs().starts(recent.keySet()).thenApply(Answers::all), Map.of());
         Map<TopicPartition, Long> sizes = new HashMap<>();
         directories.forEach(directory ->
@@ -190,7 +190,7 @@ final class Survey {
     private List<IdleGroup> idleGroups(List<Integer> coordinators, Predicate<TopicPartition> readable, Instant now) {
         List<IdleGroup> idle = new ArrayList<>();
         for (int coordinator : coordinators) {
-            for (GroupListing group : ask(
+            for (GroupListing group : awaitOr(
                     "the groups of broker " + coordinator, admin.groups().list(coordinator), List.<GroupListing>of())) {
                 if (group.state().equals(GroupListing.EMPTY) || group.state().equals(GroupListing.DEAD)) {
                     idle.add(idleGroup(group.group(), readable, now));
@@ -201,10 +201,10 @@ final class Survey {
     }
 
     private IdleGroup idleGroup(String group, Predicate<TopicPartition> readable, Instant now) {
-        Map<TopicPartition, Long> committed = new TreeMap<>(
-                ask("the offsets of group " + group, admin.groups().committed(group), Map.<TopicPartition, Long>of()));
+        Map<TopicPartition, Long> committed = new TreeMap<>(awaitOr(
+                "the offsets of group " + group, admin.groups().committed(group), Map.<TopicPartition, Long>of()));
         committed.keySet().removeIf(readable.negate());
-        Map<TopicPartition, Long> recent = ask(
+        Map<TopicPartition, Long> recent = awaitOr(
                 "the lag of group " + group,
                 admin.logs().offsetsAt(committed.keySet(), now.toEpochMilli() - RECENT_MS),
                 Map.of());
@@ -221,7 +221,8 @@ final class Survey {
         Map<Integer, CompletableFuture<List<LogDirDescription>>> requests = new TreeMap<>();
         brokers.forEach(id -> requests.put(id, admin.logs().directories(id)));
         List<LogDirDescription> all = new ArrayList<>();
-        requests.forEach((id, request) -> all.addAll(ask("the log directories of broker " + id, request, List.of())));
+        requests.forEach(
+                (id, request) -> all.addAll(awaitOr("the log directories of broker " + id, request, List.of())));
         return all;
     }
 
@@ -260,7 +261,7 @@ final class Survey {
                 }
             });
             Map<TopicPartition, Long> sinceMs =
-                    ask("when the records were written", admin.logs().timestampsAt(missing), Map.of());
+                    awaitOr("when the records were written", admin.logs().timestampsAt(missing), Map.of());
             ends.forEach((name, end) -> {
                 long endBefore = before.getOrDefault(broker, Map.of()).getOrDefault(name, end);
                 copying.add(new Copying(
@@ -279,17 +280,17 @@ final class Survey {
     }
 
     private Map<TopicPartition, Long> leaderEnds(Set<TopicPartition> partitions) {
-        return ask("the ends of the logs", admin.logs().ends(partitions).thenApply(Answers::all), Map.of());
+        return awaitOr("the ends of the logs", admin.logs().ends(partitions).thenApply(Answers::all), Map.of());
     }
 
     private Map<Integer, Map<TopicPartition, Long>> ends(Map<Integer, List<TopicPartition>> replicas) {
         Map<Integer, Map<TopicPartition, Long>> ends = new TreeMap<>();
         replicas.forEach((broker, names) -> ends.put(
-                broker, ask("the replicas of broker " + broker, admin.logs().ends(broker, names), Map.of())));
+                broker, awaitOr("the replicas of broker " + broker, admin.logs().ends(broker, names), Map.of())));
         return ends;
     }
 
-    private <T> T ask(String what, CompletableFuture<? extends T> answer, T otherwise) {
+    private <T> T awaitOr(String what, CompletableFuture<? extends T> answer, T otherwise) {
         try {
             return ClusterOptions.await(answer);
         } catch (ApiException | UnreachableException e) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param topics by topic, then key
  * @param brokers by broker, then key
  */
-public record Settings(Map<String, Map<String, ConfigValue>> topics, Map<Integer, Map<String, ConfigValue>> brokers) {
+public record ClusterSettings(
+        Map<String, Map<String, ConfigValue>> topics, Map<Integer, Map<String, ConfigValue>> brokers) {
 
     static final String LEADER_THROTTLE = "leader.replication.throttled.replicas";
     static final String FOLLOWER_THROTTLE = "follower.replication.throttled.replicas";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The state that results from the records of one partition of {@code __consumer_offsets}. A group is part of it until
  * its generation and all its offsets have tombstones. Replay costs one or two look-ups per record.
  */
-public final class GroupState implements CoordinatorState<GroupRecord> {
+public final class StoredGroups implements CoordinatorState<GroupRecord> {
 
     private final Map<String, StoredGroup> groups = new HashMap<>();
 

@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class GroupStateTest {
+class StoredGroupsTest {
 
-    private final GroupState state = new GroupState();
+    private final StoredGroups state = new StoredGroups();
 
     private static OffsetCommitted committed(String group, String topic, int partition, long offset) {
         return new OffsetCommitted(group, topic, partition, new CommittedOffset(offset, -1, "", 0, -1));

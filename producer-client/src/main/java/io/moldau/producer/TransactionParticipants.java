@@ -19,10 +19,10 @@ import java.util.function.Consumer;
  * <p>Where every broker knows KIP-890, they join the transaction with the first records and offsets. Otherwise the
  * coordinator has to know of them before.
  */
-final class Participants {
+final class TransactionParticipants {
 
     private final TransactionCoordinator coordinator;
-    private final RepeatedRequests requests;
+    private final RetryingRequests requests;
     private final BooleanSupplier isActive;
     private final Consumer<ProduceException> refused;
     private final Runnable answered;
@@ -49,9 +49,9 @@ final class Participants {
      * @param refused learns that it cannot, as the coordinator refuses something
      * @param answered runs after each answer
      */
-    Participants(
+    TransactionParticipants(
             TransactionCoordinator coordinator,
-            RepeatedRequests requests,
+            RetryingRequests requests,
             BooleanSupplier isActive,
             Consumer<ProduceException> refused,
             Runnable answered) {

@@ -1,7 +1,7 @@
 package io.moldau.broker.log.checkpoint;
 
 /** How the last run on a log directory ended, which decides how far its files can be trusted. */
-public enum RunEnd {
+public enum LastShutdown {
     /** With a clean stop: everything is on disk. */
     CLEAN,
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Searches by timestamp through batches whose headers claim a larger timestamp than their records have. */
-class TimestampLookupTest {
+class TimestampSearchTest {
 
     private static final int MANY = 1 << 30;
 
@@ -46,7 +46,7 @@ class TimestampLookupTest {
         return fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(timestamp)));
     }
 
-    private Optional<TimestampedOffset> youngest(Log log) {
+    private Optional<TimestampedOffset> maxTimestamp(Log log) {
         return fixture.onLoop(() -> Optional.ofNullable(log.offsetOfMaxTimestamp()));
     }
 
@@ -65,7 +65,7 @@ class TimestampLookupTest {
         Log log = fixture.log();
         fixture.append(log, Batches.of(1, 10));
         for (int i = 0; i < 3; i++) {
-            fixture.append(log, batch(CompressionType.GZIP, TimestampLookup.MAX_BYTES / 3, 0, 2_000));
+            fixture.append(log, batch(CompressionType.GZIP, TimestampSearch.MAX_BYTES / 3, 0, 2_000));
         }
         fixture.append(log, Batches.of(1, 1_000));
         assertThat(search(log, 10)).as("before it").contains(new TimestampedOffset(10, 0, 0));
@@ -76,7 +76,7 @@ class TimestampLookupTest {
     void theSearchEndsAfterManyHeaders() {
         Log log = fixture.log();
         fixture.append(log, batch(CompressionType.GZIP, 10, 0, 2_000));
-        int headers = TimestampLookup.MAX_BYTES / 256;
+        int headers = TimestampSearch.MAX_BYTES / 256;
         for (int i = 0; i < headers + 10; i++) {
             fixture.append(log, Batches.of(1, 1));
         }
@@ -101,7 +101,7 @@ class TimestampLookupTest {
         Log log = fixture.log();
         fixture.append(log, Batches.of(1, 1_000));
         fixture.append(log, batch(CompressionType.GZIP, 10, 500, 2_000));
-        assertThat(youngest(log)).contains(new TimestampedOffset(500, 1, 0));
+        assertThat(maxTimestamp(log)).contains(new TimestampedOffset(500, 1, 0));
     }
 
     @Test
@@ -111,6 +111,6 @@ class TimestampLookupTest {
         fixture.append(log, Batches.of(2, 700));
         fixture.append(log, Batches.of(1, 600));
         fixture.run(() -> log.advanceLogStartOffset(2));
-        assertThat(youngest(log)).contains(new TimestampedOffset(700, 2, 0));
+        assertThat(maxTimestamp(log)).contains(new TimestampedOffset(700, 2, 0));
     }
 }

@@ -22,9 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds responses to the controller from one result per partition. Stateless. */
-final class ReplicaAnswers {
+final class ReplicaResponses {
 
-    private ReplicaAnswers() {}
+    private ReplicaResponses() {}
 
     /**
      * @param errors in the order of the request's partitions

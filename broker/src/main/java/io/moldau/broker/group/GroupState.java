@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * The state of a group in the classic protocol. Each subclass has the name that Kafka gives the state, and handles what
  * differs in it; this class handles what all states have in common. {@link Group#become} changes the state.
  */
-abstract sealed class GroupPhase permits Empty, PreparingRebalance, CompletingRebalance, Stable, Dead {
+abstract sealed class GroupState permits Empty, PreparingRebalance, CompletingRebalance, Stable, Dead {
 
     final Group group;
     final Members members;
     final ShardContext context;
 
-    GroupPhase(Group group) {
+    GroupState(Group group) {
         this.group = group;
         this.members = group.members();
         this.context = group.context();

@@ -7,4 +7,4 @@ package io.moldau.broker.log.producer;
  * @param lastOffset inclusive, or the largest offset that the batch can have
  * @param timestamp the batch's largest, or -1 if unknown
  */
-public record AppendedBefore(long baseOffset, long lastOffset, long timestamp) {}
+public record DuplicateBatch(long baseOffset, long lastOffset, long timestamp) {}

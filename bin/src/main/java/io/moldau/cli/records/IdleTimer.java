@@ -3,7 +3,7 @@ package io.moldau.cli.records;
 import java.time.Duration;
 
 /** How long a command has waited for a record. */
-final class Progress {
+final class IdleTimer {
 
     /** Short, so that a broken pipe is noticed soon. */
     private static final Duration POLL = Duration.ofMillis(500);
@@ -11,8 +11,8 @@ final class Progress {
     private final long patienceNanos;
     private long sinceNanos = System.nanoTime();
 
-    Progress(Duration patience) {
-        this.patienceNanos = patience.toNanos();
+    IdleTimer(Duration idleTimeout) {
+        this.patienceNanos = idleTimeout.toNanos();
     }
 
     void advance() {

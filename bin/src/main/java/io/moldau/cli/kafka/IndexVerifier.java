@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Compares the entries of an index with the batches of its log: takes the index first, then the log. */
-final class IndexCheck implements FileDump.Sink {
+final class IndexVerifier implements FileDump.Sink {
 
     /** Of an offset index: the last offset of the batch at each position. */
     private final Map<Long, Long> offsets = new HashMap<>();
@@ -22,7 +22,7 @@ final class IndexCheck implements FileDump.Sink {
     private long lastValue = -1;
 
     /** @param err for the differences */
-    IndexCheck(PrintStream err) {
+    IndexVerifier(PrintStream err) {
         this.err = err;
     }
 

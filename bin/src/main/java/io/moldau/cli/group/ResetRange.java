@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param start offset of the oldest record
  * @param end offset that the next record will have
  */
-public record LogState(TopicPartition partition, @Nullable Long committed, long start, long end) {
+public record ResetRange(TopicPartition partition, @Nullable Long committed, long start, long end) {
 
     /** The nearest offset to this one within the log. */
     long clamp(long offset) {

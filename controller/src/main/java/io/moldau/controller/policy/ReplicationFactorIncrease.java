@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses more replicas for partitions that have too few because they were created while few brokers were live. It
  * spreads their preferred leaders anew.
  */
-public final class ReplicaGrowth {
+public final class ReplicationFactorIncrease {
 
     private final ClusterImage image;
 
@@ -28,7 +28,7 @@ public final class ReplicaGrowth {
 
     private final Map<Integer, Integer> preferredCount = new HashMap<>();
 
-    private ReplicaGrowth(ClusterImage image) {
+    private ReplicationFactorIncrease(ClusterImage image) {
         this.image = image;
     }
 
@@ -44,7 +44,7 @@ public final class ReplicaGrowth {
         replicationFactors.forEach((name, replicationFactor) -> {
             TopicImage topic = image.topic(name);
             if (topic != null && !image.deleting().contains(name)) {
-                new ReplicaGrowth(image).grow(topic, replicationFactor, targets);
+                new ReplicationFactorIncrease(image).grow(topic, replicationFactor, targets);
             }
         });
         return targets;

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 
 /** Requests to the coordinators of a transaction, repeated after retriable errors; on the producer's loop. */
-final class RepeatedRequests {
+final class RetryingRequests {
 
     /** How soon the coordinator is asked again that still writes the markers of the last transaction; as in Kafka. */
     private static final long MARKERS_PAUSE_MS = 20;
@@ -17,7 +17,7 @@ final class RepeatedRequests {
     private boolean closed;
 
     /** @param backoffMs the delay before a retry, by the number of failures in a row */
-    RepeatedRequests(Loop loop, IntToLongFunction backoffMs) {
+    RetryingRequests(Loop loop, IntToLongFunction backoffMs) {
         this.loop = loop;
         this.backoffMs = backoffMs;
     }

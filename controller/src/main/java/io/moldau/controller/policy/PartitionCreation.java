@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Decides about requests for more partitions of topics. */
-public final class PartitionGrowth {
+public final class PartitionCreation {
 
     private final ClusterImage image;
     private final RandomGenerator random;
     private final Decision.Draft draft = new Decision.Draft();
     private int partitionsLeft = TopicCreation.MAX_PARTITIONS_PER_REQUEST;
 
-    private PartitionGrowth(ClusterImage image, RandomGenerator random) {
+    private PartitionCreation(ClusterImage image, RandomGenerator random) {
         this.image = image;
         this.random = random;
     }
@@ -37,7 +37,7 @@ public final class PartitionGrowth {
      */
     public static Decision<List<Result<String>>> decide(
             ClusterImage image, List<NewPartitions> requests, boolean validateOnly, RandomGenerator random) {
-        PartitionGrowth growth = new PartitionGrowth(image, random);
+        PartitionCreation growth = new PartitionCreation(image, random);
         List<Result<String>> results = new ArrayList<>(requests.size());
         for (NewPartitions request : requests) {
             results.add(growth.grow(request));
