@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         })
 final class Completion implements Callable<Integer> {
 
-    /** The shells whose completion this can be. */
+    /** The supported shells. */
     enum Shell {
         BASH,
         ZSH

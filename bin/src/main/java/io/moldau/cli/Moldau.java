@@ -23,7 +23,7 @@ public final class Moldau {
     static final int FAILED = 1;
     static final int USAGE_ERROR = 2;
 
-    /** The descriptions of the commands have lines of up to 95 characters, which shall not break. */
+    /** The descriptions of the commands have lines of up to 95 characters, which must not wrap. */
     private static final int HELP_COLUMNS = 100;
 
     private final Catalogue catalogue;
@@ -110,7 +110,7 @@ public final class Moldau {
         @Override
         public int handleExecutionException(Exception failure, CommandLine line, ParseResult parsed) {
             console.out().flush();
-            // A name in it may have control characters. Its own line ends stay.
+            // Escapes control characters, which names in the message may contain, but keeps line ends.
             String explanation =
                     Explanation.of(failure).lines().map(Untrusted::visible).collect(Collectors.joining("\n"));
             console.err().println("moldau: " + explanation);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
  */
 final class Names implements Callable<Integer> {
 
-    /** What has names. */
+    /** The kinds of resources whose names can be listed. */
     enum Kind {
         TOPICS("topic.*"),
         GROUPS("group"),

@@ -3,7 +3,7 @@ package io.moldau.cli;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waits between two looks at a cluster; tests do not wait. */
+/** Waits between two checks of a cluster; tests do not wait. */
 public interface Pause {
 
     /** Waits; an interrupt ends the wait and stays set. */

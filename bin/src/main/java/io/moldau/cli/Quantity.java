@@ -44,8 +44,8 @@ public final class Quantity {
     }
 
     /**
-     * The value of a key whose name ends with its unit, in the unit that people use; empty if the value is as readable
-     * itself.
+     * The value of a key whose name ends with its unit, in the unit that people use; empty if the raw value is just as
+     * readable.
      */
     public static String ofSetting(String key, String value) {
         boolean isDuration = key.endsWith(".ms");

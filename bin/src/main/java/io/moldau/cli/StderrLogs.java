@@ -25,13 +25,13 @@ public final class StderrLogs implements SLF4JServiceProvider {
     private final MDCAdapter contexts = new NOPMDCAdapter();
     private final ILoggerFactory loggers = name -> new StderrLogger(name, System.err);
 
-    /** Takes the place of Logback, until the first logger is created. */
+    /** Replaces Logback. Has no effect after the first logger is created. */
     static void use() {
         System.setProperty(PROVIDER, StderrLogs.class.getName());
         System.setProperty("slf4j.internal.verbosity", "WARN"); // it would report its choice
     }
 
-    /** Gives the place back. */
+    /** Selects Logback again. */
     static void yieldToLogback() {
         System.clearProperty(PROVIDER);
     }

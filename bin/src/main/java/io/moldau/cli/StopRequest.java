@@ -3,8 +3,8 @@ package io.moldau.cli;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Tells a command that runs until it is stopped when a signal (SIGTERM, Ctrl-C) wants that. The process then ends after
- * this is closed: the command can still finish what it has begun.
+ * Passes a signal (SIGTERM, Ctrl-C) to a long-running command. The process ends only after this object is closed, so
+ * the command can finish its work.
  */
 public final class StopRequest implements AutoCloseable {
 

@@ -12,7 +12,7 @@ public final class Untrusted {
     private static final Pattern CONTROL_IN_TEXT =
             Pattern.compile("[\\p{Cntrl}&&[^\\n\\t]]", Pattern.UNICODE_CHARACTER_CLASS);
 
-    /** What no shell changes, unless it is a whole word with a meaning of its own. */
+    /** Text that needs no quotes in a shell, except for reserved words. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+,-]+");
 
     private Untrusted() {}

@@ -54,7 +54,7 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Map<String, String> clientProperties = Map.of();
     private final HttpPort port;
 
-    /** By which browsers may know this broker, in lower case. */
+    /** The host names under which browsers may reach this broker, in lower case. */
     private volatile Set<String> names;
 
     private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised) throws IOException {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Looks up the lag of the groups that one broker coordinates. Other brokers lead some of their partitions, and one that
  * hangs must not hold up a scrape of this one: readers wait for a moment only, and all of them for the same answer.
- * Groups that are behind in thousands of partitions take longer than that; readers then get the answer before.
+ * Groups that are behind in thousands of partitions take longer than that; readers then get the previous result.
  */
 final class GroupLagReader implements AutoCloseable {
 
@@ -55,7 +55,7 @@ final class GroupLagReader implements AutoCloseable {
     }
 
     /**
-     * The lag as of at most a second ago; if the brokers do not tell it in time, as of at most a minute ago, or else
+     * The lag as of at most a second ago; if the brokers do not respond in time, as of at most a minute ago, or else
      * none. Any thread.
      */
     List<GroupLag> read() {

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which names a browser may know this port. A page on the web can have its own name resolved to this machine, and
- * would then be taken for part of this site by the browser (DNS rebinding); the header {@code Host} still has that
- * name. No page can do this with an address or {@code localhost}. Every browser sends the header; plain clients may
- * not.
+ * Checks the host name under which a browser reaches this port. A page on the web can have its own name resolved to
+ * this machine, and would then be taken for part of this site by the browser (DNS rebinding); the header {@code Host}
+ * still has that name. No page can do this with an address or {@code localhost}. Every browser sends the header; plain
+ * clients may not.
  *
- * @param names further ones, in lower case; they may change
+ * @param names further allowed names, in lower case; they may change
  */
 record HostCheck(Supplier<Set<String>> names) {
 

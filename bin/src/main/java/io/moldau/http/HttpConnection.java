@@ -118,7 +118,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         timeout = context.executor().schedule(() -> context.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** What the response takes over from its request. */
+    /** The options that a request sets for its response. */
     private record ResponseOptions(boolean keepAlive, boolean compressed) {
 
         static ResponseOptions of(FullHttpRequest request) {

@@ -94,7 +94,7 @@ public final class HttpPort implements AutoCloseable {
         return new HttpPort(loops, threads, bound.channel(), new HostPort(wanted.host(), port));
     }
 
-    /** Has a connection answer the requests that arrive. */
+    /** Sets up a connection to answer requests. */
     static void serve(ChannelPipeline pipeline, HttpConnection connection) {
         pipeline.addLast(new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)

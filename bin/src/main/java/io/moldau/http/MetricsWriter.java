@@ -25,7 +25,7 @@ final class MetricsWriter {
     private final OutputStream out;
     private final StringBuilder buffer = new StringBuilder(BUFFER_CHARS + (4 << 10));
 
-    /** Whether the labels of the present sample have begun. */
+    /** Whether the labels of the current sample have begun. */
     private boolean labelled;
 
     MetricsWriter(OutputStream out) {

@@ -30,7 +30,7 @@ final class RegistryMetrics {
 
     private final MetricsWriter out;
 
-    /** The MBeans that the present family shows. */
+    /** The MBeans that the current family shows. */
     private String help = "";
 
     private RegistryMetrics(MetricsWriter out) {
@@ -137,7 +137,7 @@ final class RegistryMetrics {
                 .replaceAll("[^a-z0-9_]", "_");
     }
 
-    /** Reads a value; null if it is none for Prometheus. */
+    /** Reads a value; null if Prometheus cannot represent it. */
     private interface Reading {
         @Nullable
         Number of(Metric metric);

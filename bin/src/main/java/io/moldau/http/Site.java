@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 record Site(List<Route> routes) {
 
     /**
-     * A resource and where it is.
+     * Maps a path prefix to a resource.
      *
      * @param path the first parts of its addresses, {@link #ANY} for any; empty for everything that no other route has
      * @param isPublic whether it answers under any host name: what a page on the web may learn from it does no harm
@@ -28,7 +28,7 @@ record Site(List<Route> routes) {
     static final String ANY = "*";
 
     /**
-     * The first route whose path begins the query's.
+     * The first route whose path is a prefix of the query's path.
      *
      * @throws HttpException when there is none
      */

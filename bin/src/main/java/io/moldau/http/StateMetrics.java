@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes what no MBean of Kafka shows: free disk space, and the topics, brokers and lag of groups with the names of
- * kafka_exporter and KMinion, which dashboards, alerts and autoscalers use. That is one process for a cluster, while
+ * kafka_exporter and KMinion, which dashboards, alerts and autoscalers use. Those exporters run once per cluster, while
  * every broker has these metrics: each writes the partitions that it leads and the groups that it coordinates, and the
  * controller writes what is true of the cluster, so that everything is there once.
  */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The brokers of a cluster, its controller, and the health of its partitions. */
 public record ClusterReport(ClusterDescription cluster, PartitionHealth health) {
 
-    /** Asks for the present state. */
+    /** Asks for the current state. */
     public static ClusterReport of(Admin admin) {
         ClusterDescription cluster = ClusterOptions.await(admin.cluster());
         List<String> names =
@@ -57,7 +57,7 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health) 
                 .count();
     }
 
-    /** Everything, for JSON. */
+    /** The whole report as JSON values. */
     public Map<String, @Nullable Object> document() {
         Map<String, @Nullable Object> document = new LinkedHashMap<>();
         document.put("cluster", cluster.id());

@@ -31,7 +31,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
                 forEach(groups.found(), group -> admin.groups().committed(group.group()));
         Set<TopicPartition> partitions = new TreeSet<>();
         committed.forEach(offsets -> partitions.addAll(offsets.keySet()));
-        // One question for all groups: a leader that hangs is waited for once.
+        // One lookup for all groups: a leader that hangs is waited for once.
         return groups.with(LogRange.of(logs, partitions), (listings, range) -> {
             List<List<PartitionLag>> lags =
                     forEach(committed, offsets -> PartitionLag.of(logs, range, offsets.keySet(), offsets, now));

@@ -78,7 +78,7 @@ public record GroupReport(
         return lags.found().stream().anyMatch(lag -> lag.committed() != null);
     }
 
-    /** Everything, for JSON. */
+    /** The whole report as JSON values. */
     public Map<String, @Nullable Object> document() {
         Map<String, @Nullable Object> document = new LinkedHashMap<>();
         document.put("group", group.listing().group());

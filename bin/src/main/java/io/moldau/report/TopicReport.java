@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
 
     /**
-     * Asks for the present state.
+     * Asks for the current state.
      *
      * @param allConfig whether to include settings that the topic does not override
      * @throws io.moldau.cli.Failure if the topic does not exist
@@ -86,7 +86,7 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
         return partitions;
     }
 
-    /** Everything, for JSON. */
+    /** The whole report as JSON values. */
     public Map<String, @Nullable Object> document() {
         Map<String, @Nullable Object> document = new LinkedHashMap<>();
         document.put("topic", topic.name());

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * Everything outside the broker that it uses. The caller that starts the broker provides these and closes them after
  * the broker has stopped.
  *
- * @param random used from all loops, so it must be thread-safe; session ids are drawn from it, so it must be hard to
+ * @param random used from all loops, so it must be thread-safe; session ids come from it, so it must be hard to
  *     guess
  * @param home the loop of the metadata store, of the controller and of the log store
  * @param networkLoops the loops on which {@code transport} puts accepted connections

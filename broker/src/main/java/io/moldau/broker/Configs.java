@@ -12,12 +12,12 @@ import io.moldau.config.TopicConfig;
 import io.moldau.controller.active.Controller;
 
 /**
- * The part of a broker's graph that follows settings which change at run time: the stored settings, and the
+ * The part of a broker's graph that applies dynamic settings: the stored settings, and the
  * configurations derived from them.
  */
 record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs topics) {
 
-    /** @param stored holds the stored settings of this broker and of all brokers, and follows their changes */
+    /** @param stored holds the stored settings of this broker and of all brokers, and receives their changes */
     static Configs of(int brokerId, BrokerConfig properties, StoredConfigs stored) {
         CurrentBrokerConfig broker = new CurrentBrokerConfig(brokerId, properties, stored);
         return new Configs(stored, broker, new TopicConfigs(broker, stored));

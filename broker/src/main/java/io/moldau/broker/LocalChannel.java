@@ -20,7 +20,7 @@ final class LocalChannel implements BrokerChannel {
     private final BrokerChannel others;
     private final ChannelMetrics metrics;
 
-    /** What is counted of the requests to this broker, which do not wait; null while it is not the controller. */
+    /** The metrics of the requests to this broker, which do not wait; null while it is not the controller. */
     private ChannelMetrics.@Nullable Requests own;
 
     LocalChannel(int brokerId, ControllerRequests controllerRequests, BrokerChannel others, ChannelMetrics metrics) {

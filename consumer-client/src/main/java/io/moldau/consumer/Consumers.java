@@ -62,7 +62,7 @@ public final class Consumers {
         return new ClientMetrics("consumer", config.client().clientId(), runtime.clock());
     }
 
-    /** The same runtime, with which the MBeans end. */
+    /** Wraps a runtime so that closing it unregisters the MBeans. */
     private static ClientRuntime withMetrics(ClientRuntime runtime, ClientMetrics metrics) {
         return new ClientRuntime(runtime.loop(), runtime.clock(), runtime.transport(), runtime.random(), () -> {
             metrics.close();

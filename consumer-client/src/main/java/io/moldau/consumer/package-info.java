@@ -10,7 +10,7 @@
  *
  * <p>The user's thread posts tasks to the loop; the loop answers with events in a queue. Each partition therefore has
  * two states, the next offset to return and the next offset to fetch. A generation number, which every seek increments,
- * shows which events belong to the present position.
+ * shows which events belong to the current position.
  */
 @NullMarked
 package io.moldau.consumer;

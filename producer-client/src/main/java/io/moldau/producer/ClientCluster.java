@@ -33,7 +33,7 @@ final class ClientCluster implements Cluster {
 
     /**
      * @param client is closed with this
-     * @param joinsTransaction whether partitions join the present transaction with their first records (KIP-890)
+     * @param joinsTransaction whether partitions join the current transaction with their first records (KIP-890)
      */
     ClientCluster(ClusterClient client, ProducerConfig config, BooleanSupplier joinsTransaction) {
         this.client = client;

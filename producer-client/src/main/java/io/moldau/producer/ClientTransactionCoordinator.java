@@ -81,7 +81,7 @@ final class ClientTransactionCoordinator implements TransactionCoordinator {
         return hasEpochPerTransaction;
     }
 
-    /** Whether the present transaction has its own epoch, and partitions join it with their first records (KIP-890). */
+    /** Whether the current transaction has its own epoch, and partitions join it with their first records (KIP-890). */
     boolean hasEpochPerTransaction() {
         return hasEpochPerTransaction;
     }
@@ -265,7 +265,7 @@ final class ClientTransactionCoordinator implements TransactionCoordinator {
         };
     }
 
-    /** An error that a retry does not mend, if there is one; then any other. */
+    /** An error that is not retriable if there is one, otherwise any error. */
     private static ErrorCode worst(Stream<ErrorCode> errors) {
         return errors.filter(error -> error != ErrorCode.NONE && error != ErrorCode.OPERATION_NOT_ATTEMPTED)
                 .reduce((one, other) -> one.isRetriable() ? other : one)

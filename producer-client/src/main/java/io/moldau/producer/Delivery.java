@@ -16,7 +16,7 @@ final class Delivery {
     private final long timestampMs;
     private @Nullable Consumer<ProduceException> onFailure;
 
-    /** Created for those who wait for the end. */
+    /** Created when a caller first waits for the delivery. */
     private @Nullable CompletableFuture<Void> ended;
 
     /**

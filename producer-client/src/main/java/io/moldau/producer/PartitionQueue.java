@@ -180,7 +180,7 @@ final class PartitionQueue {
         batch.sent(batchesSent++);
     }
 
-    /** Removes a batch for good. */
+    /** Removes a batch permanently. */
     void remove(ProducerBatch batch) {
         inFlight.remove(batch.firstRecord());
         waiting.remove(batch.firstRecord());

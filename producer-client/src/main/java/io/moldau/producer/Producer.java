@@ -273,7 +273,7 @@ public final class Producer<K, V> implements AutoCloseable {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         loop.execute(() -> {
             CompletableFuture<?> unused = transactions.end().whenComplete((result, failure) -> ended.complete(null));
-            // Without a coordinator the end of the transaction is repeated for ever.
+            // Without a coordinator the end of the transaction is repeated forever.
             Loop.Timer unusedTimer = loop.schedule(config.deliveryTimeoutMs(), () -> ended.complete(null));
         });
         return ended;

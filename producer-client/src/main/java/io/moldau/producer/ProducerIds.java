@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The id under which brokers remember an idempotent producer's batches; on the producer's loop. It is requested when it
- * is first needed, after a failure, and when the present one is used up.
+ * is first needed, after a failure, and when the current one is used up.
  */
 final class ProducerIds {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
@@ -48,7 +48,7 @@ final class ProducerIds {
         this.onRefused = onRefused;
     }
 
-    /** The present id; null while there is none, in which case a request follows. */
+    /** The current id; null while there is none, in which case a request follows. */
     Cluster.@Nullable Assigned current() {
         if (state instanceof Known known) {
             return known.id();

@@ -122,7 +122,7 @@ final class ProducerMetrics {
         exhausted.add(inVain ? 1 : 0);
     }
 
-    /** The present values, by the names of MBeans and attributes. Any thread. */
+    /** The current values, by the names of MBeans and attributes. Any thread. */
     Map<String, Map<String, Object>> values() {
         return metrics.values();
     }

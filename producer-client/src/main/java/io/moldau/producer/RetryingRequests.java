@@ -9,7 +9,7 @@ import java.util.function.IntToLongFunction;
 /** Requests to the coordinators of a transaction, repeated after retriable errors; on the producer's loop. */
 final class RetryingRequests {
 
-    /** How soon the coordinator is asked again that still writes the markers of the last transaction; as in Kafka. */
+    /** The backoff while the coordinator still writes the markers of the last transaction; as in Kafka. */
     private static final long MARKERS_PAUSE_MS = 20;
 
     private final Loop loop;

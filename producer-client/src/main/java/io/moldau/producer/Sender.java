@@ -46,7 +46,7 @@ final class Sender implements Transactions.Records {
 
     /**
      * @param cluster closed with this sender
-     * @param coordinator of the producer's transactions; null for a producer without
+     * @param coordinator of the producer's transactions; null without a transactional id
      * @param random from now on only for the loop
      * @param backoffMs the delay before a retry, by the number of failures in a row
      */
@@ -74,7 +74,7 @@ final class Sender implements Transactions.Records {
         cluster.onMetadata(this::onMetadata);
     }
 
-    /** The producer's transactions; null for a producer without. */
+    /** The producer's transactions; null without a transactional id. */
     @Nullable
     Transactions transactions() {
         return transactions;

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * What takes part in the open transaction of a producer: partitions, and groups whose offsets it commits. On the
  * producer's loop.
  *
- * <p>Where every broker knows KIP-890, they join the transaction with the first records and offsets. Otherwise the
+ * <p>Where every broker supports KIP-890, they join the transaction with the first records and offsets. Otherwise the
  * coordinator has to know of them before.
  */
 final class TransactionParticipants {
@@ -46,7 +46,7 @@ final class TransactionParticipants {
 
     /**
      * @param isActive whether the transaction can still be committed
-     * @param refused learns that it cannot, as the coordinator refuses something
+     * @param refused receives the error when the coordinator refuses a partition, a group or offsets
      * @param answered runs after each answer
      */
     TransactionParticipants(
@@ -62,7 +62,7 @@ final class TransactionParticipants {
         this.answered = answered;
     }
 
-    /** Begins a transaction without any. */
+    /** Begins an empty transaction. */
     void begin() {
         number++;
         partitions.clear();
@@ -81,7 +81,7 @@ final class TransactionParticipants {
         return announced;
     }
 
-    /** Whether no request is on its way that adds something. */
+    /** Whether all requests that add to the transaction have completed. */
     boolean isSettled() {
         return additions == 0;
     }

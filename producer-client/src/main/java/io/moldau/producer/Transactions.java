@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A record that fails leaves a gap, so its transaction can only be aborted. After an abort the producer has a new
  * epoch: partitions then accept sequence numbers from 0, and no late request of the aborted transaction. Where every
- * broker knows KIP-890, it has one after a commit as well.
+ * broker supports KIP-890, it has one after a commit as well.
  */
 final class Transactions {
 
@@ -37,7 +37,7 @@ final class Transactions {
         FENCED
     }
 
-    /** What transactions need of the records that are on their way. */
+    /** What transactions need of the records that are in flight. */
     interface Records {
 
         /** Sends everything without lingering; completes when every record has completed or failed. */
@@ -64,10 +64,10 @@ final class Transactions {
     /** Why the open transaction can only be aborted. */
     private @Nullable ProduceException failure;
 
-    /** The present change between two phases. */
+    /** The current change between two phases. */
     private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
-    /** Runs when nothing of the transaction is on its way any more. */
+    /** Runs when nothing of the transaction is in flight any more. */
     private @Nullable Runnable onSettled;
 
     /** @param backoffMs the delay before a retry, by the number of failures in a row */
@@ -220,8 +220,8 @@ final class Transactions {
             } else {
                 Assigned before = id();
                 continueAs(done -> coordinator.end(before, false, done), error -> {
-                    // An error means that the coordinator has ended the transaction: the request for an epoch says
-                    // more.
+                    // An error means that the coordinator has ended the transaction: the response to InitProducerId has
+                    // the reason.
                     if (before.equals(id)) {
                         renewId(aborted);
                     } else {
@@ -258,7 +258,7 @@ final class Transactions {
         });
     }
 
-    /** Sends a request whose answer is the id that the producer has from then on. */
+    /** Sends a request that returns the producer's next id and epoch. */
     private void continueAs(Consumer<Consumer<Cluster.IdOutcome>> request, Consumer<ErrorCode> done) {
         requests.send(
                 result -> request.accept(outcome -> {

@@ -3,7 +3,7 @@ package io.moldau.cli.config;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.UpdateScope;
 
-/** Says what a change of a key needs: a command, a restart, or nothing that helps. */
+/** Says how a key can be changed: by a command, by a restart, or not at all. */
 final class ChangeRule {
 
     private ChangeRule() {}

@@ -47,7 +47,7 @@ public final class ClusterHealth implements Callable<Integer> {
     private final InstantSource clock;
     private final Pause pause;
 
-    /** A command that writes to {@code console}, and pauses between two looks. */
+    /** A command that writes to {@code console}, and pauses between two checks. */
     public ClusterHealth(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
         this.console = console;
         this.admins = admins;

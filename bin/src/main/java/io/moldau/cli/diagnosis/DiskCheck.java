@@ -95,7 +95,7 @@ enum DiskCheck implements Check {
     }
 
     /**
-     * When the logs will have used what is free, at their present rates; a very large number if retention keeps them
+     * When the logs will have used what is free, at their current rates; a very large number if retention keeps them
      * smaller. Compacted logs do not count: their size depends on the number of keys.
      */
     private static long hoursUntilFull(LogDirDescription directory, Facts facts) {
@@ -116,7 +116,7 @@ enum DiskCheck implements Check {
                 : (long) (directory.usableBytes() / perHour);
     }
 
-    /** The size at which a log stops to grow, as retention deletes whole segments. */
+    /** The size at which a log stops growing, as retention deletes whole segments. */
     private static double finalSize(TopicPartition name, long bytesPerHour, Facts facts) {
         ClusterSettings settings = facts.settings();
         String topic = name.topic();

@@ -155,7 +155,7 @@ enum EndpointCheck implements Check {
         return "broker " + broker.id() + " advertises " + new HostPort(broker.host(), broker.port());
     }
 
-    /** Adds that nothing can be sent to a broker, which is worse when it leads partitions. */
+    /** Reports an unreachable broker, which is worse when it leads partitions. */
     private static void addClosed(
             BrokerDescription broker, Facts facts, Findings findings, String problem, String remedy) {
         boolean leads = facts.partitions().values().stream().anyMatch(each -> each.leader() == broker.id());

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FactCollector {
 
-    /** Between two looks at replicas that copy: a few fetches at least. */
+    /** The pause between two samples of replicas that are catching up: a few fetches at least. */
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
     private static final long HOUR_MS = 3_600_000;
@@ -49,7 +49,7 @@ final class FactCollector {
     /** A shorter time would make a forecast from a burst. */
     private static final int RATE_HOURS = 24;
 
-    /** A topic that is written to now and then has a record that is younger. */
+    /** A topic with a record newer than this counts as in use. */
     private static final long RECENT_MS = HOUR_MS / 4;
 
     /** Every key of a topic that a check reads. */
@@ -80,7 +80,7 @@ final class FactCollector {
     }
 
     /**
-     * The facts that the reasons for bad health need.
+     * The facts that the health checks need.
      *
      * @param topicKeys the settings of topics to read
      * @throws UnreachableException if no broker answers
@@ -226,7 +226,7 @@ final class FactCollector {
         return all;
     }
 
-    /** Looks twice at the replicas outside of their ISR, if there are any. */
+    /** Takes two samples of the replicas outside of their ISR, if there are any. */
     private List<Copying> copying(ClusterDescription cluster, List<Integer> brokers) {
         Set<TopicPartition> copied = new TreeSet<>();
         Map<Integer, List<TopicPartition>> outside = new TreeMap<>();

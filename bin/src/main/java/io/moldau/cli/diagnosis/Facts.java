@@ -93,7 +93,7 @@ public record Facts(
             long behindBefore,
             @Nullable Instant since) {
 
-        /** Whether it made no progress between the two looks at it. */
+        /** Whether it made no progress between the two samples. */
         boolean isStuck() {
             return behind > 0 && behind >= behindBefore;
         }
@@ -147,7 +147,7 @@ public record Facts(
         return all;
     }
 
-    /** The replicas that a partition had before its reassignment, if there is one, and has otherwise. */
+    /** The replicas of a partition, without those that a reassignment is adding. */
     List<Integer> replicas(TopicPartition name, PartitionDescription partition) {
         Reassignment moving = reassignments.get(name);
         return moving == null

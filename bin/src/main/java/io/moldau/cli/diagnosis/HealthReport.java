@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record HealthReport(Verdict verdict, String summary, List<Finding> findings) {
 
     /**
-     * The addresses of brokers are the doctor's business, unless nothing answers there: a broker that has died still
+     * An unreachable broker is the only fault of an address that counts against health: a broker that has died still
      * counts as the leader of its partitions until its session with ZooKeeper expires, and one that hangs for longer.
      */
     private static final List<Check> CHECKS = Stream.<Check>concat(
@@ -24,7 +24,7 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
                     Stream.of(EndpointCheck.UNKNOWN_HOST, EndpointCheck.CONNECTION_REFUSED, EndpointCheck.NO_ANSWER))
             .toList();
 
-    /** How a cluster is, with its exit code. */
+    /** The health of a cluster, with its exit code. */
     public enum Verdict {
         HEALTHY(0),
         DEGRADED(1),
@@ -51,7 +51,7 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
     /**
      * Examines a cluster.
      *
-     * @param pause between two looks at a replica that copies
+     * @param pause between two samples of a replica that is catching up
      * @param gaps receives what could not be examined, one line for each
      */
     public static HealthReport of(Admin admin, InstantSource clock, Pause pause, Consumer<String> gaps) {
@@ -69,7 +69,7 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
         }
     }
 
-    /** Everything, for JSON. */
+    /** The whole report as JSON values. */
     public Map<String, Object> document() {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("health", verdict);

@@ -32,7 +32,7 @@ public final class GroupDescribe extends AdminCommand {
 
     private final InstantSource clock;
 
-    /** A command that writes to {@code console}; lag in time is relative to the present time of {@code clock}. */
+    /** A command that writes to {@code console}; lag in time is relative to the current time of {@code clock}. */
     public GroupDescribe(Console console, AdminFactory admins, InstantSource clock) {
         super(console, admins);
         this.clock = clock;

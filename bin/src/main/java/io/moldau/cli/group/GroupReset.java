@@ -59,7 +59,7 @@ public final class GroupReset extends AdminCommand {
 
     private final InstantSource clock;
 
-    /** A command that writes to {@code console}; "ago" is relative to the present time of {@code clock}. */
+    /** A command that writes to {@code console}; "ago" is relative to the current time of {@code clock}. */
     public GroupReset(Console console, AdminFactory admins, InstantSource clock) {
         super(console, admins);
         this.clock = clock;

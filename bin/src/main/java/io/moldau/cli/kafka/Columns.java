@@ -7,19 +7,19 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A table as Kafka's tools print it: each column has a least width, and grows with its values. */
+/** A table as Kafka's tools print it: each column has a minimum width, and grows with its values. */
 final class Columns {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final int[] widths;
 
-    /** Stands before each value of a row but the first. */
+    /** Printed before each value of a row but the first. */
     private final String before;
 
-    /** Stands behind each value. */
+    /** Printed after each value. */
     private final String behind;
 
-    /** @param widths the least width of each column; 0 for a last one that is not filled up with blanks */
+    /** @param widths the minimum width of each column; 0 for a last one that is not filled up with blanks */
     Columns(int[] widths, String... titles) {
         this(widths, " ", "", titles);
     }

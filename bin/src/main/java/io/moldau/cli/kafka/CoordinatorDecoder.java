@@ -150,7 +150,7 @@ final class CoordinatorDecoder {
     }
 
     /**
-     * The content of bytes that only the members of a group understand; the bytes themselves if it is no consumer's.
+     * Decodes the consumer protocol; bytes of any other protocol stay undecoded.
      */
     private static Object embedded(byte[] bytes, boolean ofConsumers, Function<ByteBuffer, Object> decoder) {
         try {

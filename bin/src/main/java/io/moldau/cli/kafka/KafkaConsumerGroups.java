@@ -41,7 +41,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
         @Option(names = "--list", description = "Print the names of the groups")
         private boolean list;
 
-        @SuppressWarnings("UnusedVariable") // what is left when the others are not given
+        @SuppressWarnings("UnusedVariable") // the default when the others are not given
         @Option(names = "--describe", description = "Print the lag, the members or the state of groups")
         private boolean describe;
 

@@ -31,7 +31,7 @@ public final class KafkaConsumerPerfTest implements Callable<Integer> {
     private static final double MIB = 1 << 20;
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** What was read until a time. */
+    /** The totals at one moment. */
     private record Reading(long ms, long records, long bytes, long rebalanceMs) {
 
         /** The end of a line: the time without rebalances, and the rates in it since {@code before}. */
@@ -198,7 +198,7 @@ public final class KafkaConsumerPerfTest implements Callable<Integer> {
         return now;
     }
 
-    /** The end of an interval, or of all, with the rates in it. */
+    /** The end time and the rates of an interval or of the whole run. */
     private String line(Reading from, Reading to, DateTimeFormatter times) {
         long ms = to.ms() - from.ms();
         return String.format(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
                 "Prints an offset of each partition, as topic:partition:offset, with the options of Kafka's tool.")
 public final class KafkaGetOffsets extends KafkaCommand {
 
-    /** The times that the protocol has numbers for. */
+    /** The special timestamps of ListOffsets. */
     private static final Map<String, Long> TIMES =
             Map.of("latest", -1L, "earliest", -2L, "max-timestamp", -3L, "earliest-local", -4L, "latest-tiered", -5L);
 

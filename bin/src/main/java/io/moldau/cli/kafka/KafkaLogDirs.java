@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(description = "Prints the log directories of brokers with their replicas, with the options of Kafka's tool.")
 public final class KafkaLogDirs extends KafkaCommand {
 
-    @SuppressWarnings("UnusedVariable") // the only thing to do, which Kafka wants to be named
+    @SuppressWarnings("UnusedVariable") // the only action; Kafka's tool requires it
     @Option(names = "--describe", required = true, description = "Print the directories as JSON")
     private boolean describe;
 

@@ -43,7 +43,7 @@ public final class KafkaProducerPerfTest implements Callable<Integer> {
         @Option(names = "--payload-file", paramLabel = "<file>", description = "Random lines of this file")
         private @Nullable Path file;
 
-        @SuppressWarnings("UnusedVariable") // what is left when the others are not given
+        @SuppressWarnings("UnusedVariable") // the default when the others are not given
         @Option(names = "--payload-monotonic", description = "The numbers from 0")
         private boolean numbers;
     }

@@ -50,7 +50,7 @@ public final class KafkaTopics extends KafkaCommand {
         @Option(names = "--alter", description = "Add partitions")
         private boolean alter;
 
-        @SuppressWarnings("UnusedVariable") // what is left when the others are not given
+        @SuppressWarnings("UnusedVariable") // the default when the others are not given
         @Option(names = "--delete", description = "Delete topics")
         private boolean delete;
     }
@@ -178,7 +178,7 @@ public final class KafkaTopics extends KafkaCommand {
         }
     }
 
-    /** An assignment names the brokers of all partitions; those of the present ones do not count. */
+    /** An assignment names the brokers of all partitions; those of the current ones do not count. */
     private void addPartitions(Admin admin, TopicDescription present) {
         List<List<Integer>> all = assignment();
         List<List<Integer>> added =

@@ -103,7 +103,7 @@ public final class FileDump {
                 name + " is no file of a log: these end with .log, .index, .timeindex, .txnindex or .snapshot");
     }
 
-    /** The name of a batch's codec, which damage may have changed into none. */
+    /** The name of a batch's codec, whose id may be invalid in a corrupt batch. */
     public static String codec(RecordBatch batch) {
         try {
             return batch.compression().configName();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record Load(String topic, long records, LongFunction<byte[]> values, double perSecond, long transactionMs) {
 
     /**
-     * Enough different ones that compression does not find them again. Large ones have enough letters by themselves.
+     * Enough distinct values that compression finds no repetitions. Large values need fewer.
      */
     private static final int VALUES = 1_000;
 

@@ -18,12 +18,12 @@ public record Measurement(Histogram latencies, long bytes, long durationNanos) {
 
     private static final double[] PERCENTILES = {50, 95, 99, 99.9, 99.99};
 
-    /** So many in the time of the measurement, in a second. */
+    /** Converts a total of this measurement to a rate per second. */
     public double perSecond(long count) {
         return 1e9 * count / Math.max(1, durationNanos);
     }
 
-    /** The latency that so many percent of the records did not exceed, in milliseconds. */
+    /** A percentile of the latency, in milliseconds. */
     public double latencyMs(double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }

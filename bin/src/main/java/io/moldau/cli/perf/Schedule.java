@@ -18,7 +18,7 @@ public final class Schedule {
     /**
      * @param perSecond 0 for no limit
      * @param nanos a monotonic clock
-     * @param park waits for at most so many nanoseconds
+     * @param park waits for at most this many nanoseconds
      */
     Schedule(double perSecond, LongSupplier nanos, LongConsumer park) {
         this.perSecond = perSecond;

@@ -13,8 +13,8 @@ final class BrokerMoves {
     private BrokerMoves() {}
 
     /**
-     * Moves every replica of {@code broker} to the live broker that has least, in another rack than the partition's
-     * other replicas if there is one.
+     * Moves every replica of {@code broker} to the live broker with the lowest load, in another rack than the
+     * partition's other replicas if there is one.
      *
      * @return the partitions that already have a replica on every other live broker
      */
@@ -96,7 +96,7 @@ final class BrokerMoves {
         return !layout.sharesRack(next, others) || layout.sharesRack(old, others);
     }
 
-    /** Makes the replica the preferred leader that leads least, if the present one leads two partitions more. */
+    /** Prefers the broker that leads the fewest partitions, if the current preferred leader leads two more. */
     private static void preferFewest(Layout layout, Placed partition) {
         List<Integer> replicas = layout.target(partition.id());
         replicas.stream()

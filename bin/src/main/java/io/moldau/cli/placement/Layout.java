@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of a cluster and their sizes, with the changes that are planned. A partition that is moving counts where
- * it goes. One thread.
+ * The replicas of a cluster and their sizes, with the changes that are planned. A partition that is moving counts on
+ * its target brokers. One thread.
  */
 final class Layout {
 
@@ -34,13 +34,13 @@ final class Layout {
      * A partition.
      *
      * @param from the replicas when the plan began
-     * @param leader the present leader, or -1
-     * @param inSync the present in-sync replicas
+     * @param leader the current leader, or -1
+     * @param inSync the current in-sync replicas
      * @param size in bytes
      */
     record Placed(TopicPartition id, List<Integer> from, int leader, List<Integer> inSync, long size) {}
 
-    /** What a broker has. */
+    /** The load of a broker. */
     private static final class Load {
         private long bytes;
         private long replicas;
@@ -176,7 +176,7 @@ final class Layout {
         place(id, replicas);
     }
 
-    /** How much a broker has: the sum of its bytes and of its number of replicas, each divided by the average. */
+    /** The load of a broker: the sum of its bytes and of its number of replicas, each divided by the average. */
     double load(int broker) {
         Load load = orNone(loads.get(broker));
         return share(load.bytes, totalBytes()) + share(load.replicas, totalReplicas());

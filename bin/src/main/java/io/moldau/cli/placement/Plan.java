@@ -20,7 +20,7 @@ public record Plan(List<Move> moves) {
     /**
      * One partition's change.
      *
-     * @param from the present replicas, the preferred leader first
+     * @param from the current replicas, the preferred leader first
      * @param to the replicas afterwards, the preferred leader first
      * @param size of the partition, in bytes
      */

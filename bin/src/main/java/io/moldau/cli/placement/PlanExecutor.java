@@ -65,7 +65,7 @@ final class PlanExecutor {
      * leaders take over.
      *
      * @param earlier moves that have begun already, to throttle and to wait for as well
-     * @return whether anything has moved, to its end
+     * @return whether there were moves and they have completed
      * @throws Failure if the controller refuses a partition, or a preferred leader does not take over, after the others
      *     have moved
      */
@@ -158,7 +158,7 @@ final class PlanExecutor {
     /**
      * Lets the preferred leaders take over, which some controllers do only after minutes.
      *
-     * @return how many do not
+     * @return the number of preferred leaders that were not elected
      */
     private int elect(List<Move> moves) {
         if (moves.isEmpty()) {

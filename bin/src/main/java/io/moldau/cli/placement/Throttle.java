@@ -36,7 +36,7 @@ public final class Throttle {
     private static final Set<ConfigSource> DYNAMIC =
             Set.of(ConfigSource.DYNAMIC_BROKER_CONFIG, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
 
-    /** In a list of throttled replicas: all. No command sets it, so it is an operator's own. */
+    /** The wildcard in a list of throttled replicas. Only an operator sets it. */
     private static final String ALL = "*";
 
     private final Admin admin;

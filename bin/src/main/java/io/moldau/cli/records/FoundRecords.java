@@ -139,7 +139,7 @@ final class FoundRecords {
         return bytes == null ? 0 : bytes.length;
     }
 
-    /** The records as JSON has them. */
+    /** The records as JSON values. */
     List<Map<String, @Nullable Object>> fields() {
         return (latest ? records.stream().sorted(BY_TIME) : records.stream())
                 .map(Found::fields)

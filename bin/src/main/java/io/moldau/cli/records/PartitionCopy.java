@@ -22,7 +22,7 @@ public record PartitionCopy(
         long max,
         Duration idleTimeout) {
 
-    /** The patience that does not end. */
+    /** No idle timeout. */
     public static final Duration FOREVER = Duration.ofDays(10_000);
 
     /** Returns the number of printed records. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Some records of a topic, for people who browse it.
  *
- * @param records as JSON has them, in the order of each partition; the latest ones in the order of their timestamps
+ * @param records as JSON values, in the order of each partition; the latest ones in the order of their timestamps
  * @param next where the next page begins, as an argument of {@link #read}
  * @param scanned how many records were read to find these
  * @param atEnd whether the page reaches the end that the log had when reading began
@@ -73,7 +73,8 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
                     found.add(record);
                 }
             }
-            // The position also passes what is no record: markers of transactions, and gaps that compaction left.
+            // The position also advances over offsets without a record: markers of transactions, and gaps that
+            // compaction left.
             next.replaceAll((partition, offset) -> Math.max(offset, reader.position(topic, partition)));
         }
         return new RecordPage(found.fields(), text(next), scanned, isAt(next, ends));
@@ -112,7 +113,7 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
     }
 
     private static boolean contains(byte @Nullable [] bytes, String text) {
-        // One byte a character: a value may be large, and becomes no larger like this.
+        // One byte per character, so that a large value does not grow.
         return bytes != null
                 && new String(bytes, StandardCharsets.ISO_8859_1)
                         .contains(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));

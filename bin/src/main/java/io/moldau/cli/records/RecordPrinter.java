@@ -57,7 +57,7 @@ public record RecordPrinter(Format format, boolean verbose, Console console) {
         console.print(bytes == null ? NULL : bytes);
     }
 
-    /** A record as JSON has it. */
+    /** A record as JSON values. */
     public static Map<String, @Nullable Object> fields(Incoming record) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("topic", record.topic());

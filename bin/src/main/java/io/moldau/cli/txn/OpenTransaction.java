@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction that is open in a partition, so that read_committed consumers wait for its end.
  *
  * @param owner the transaction that its coordinator will end; null if no coordinator knows one with this partition:
- *     then the partition waits for ever (KIP-664)
+ *     then the partition waits forever (KIP-664)
  */
 public record OpenTransaction(
         TopicPartition partition,
@@ -56,7 +56,8 @@ public record OpenTransaction(
                                 each.partition(),
                                 owners.get(each.producer().producerId()))))
                 .toList();
-        // One that has ended since the first look has no owner either, and its producer may have begun the next.
+        // A transaction that has ended since the first request has no owner either, and its producer may have begun the
+        // next.
         List<OpenTransaction> still = withoutOwners(
                 admin, found.stream().map(OpenTransaction::partition).distinct().toList(), wanted);
         return found.stream()
@@ -65,9 +66,9 @@ public record OpenTransaction(
     }
 
     /**
-     * Does nothing if each of these partitions has a leader; {@link #find} does not see into the others.
+     * Requires a leader for each partition: {@link #find} skips partitions without one.
      *
-     * @throws Failure that names one without
+     * @throws Failure that names a partition without a leader
      */
     public static void checkLeaders(Admin admin, Collection<TopicPartition> partitions) {
         Set<TopicPartition> searched = Set.copyOf(partitions);

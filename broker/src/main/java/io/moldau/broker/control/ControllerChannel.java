@@ -75,7 +75,7 @@ public final class ControllerChannel {
         this.onRefused = onRefused;
     }
 
-    /** Follows the controller. Called with each new image. */
+    /** Notices a change of controller. Called with each new image. */
     public void onImage(MetadataImage image) {
         dialer.loop().assertOnLoop();
         BrokerRegistration controller = image.brokers().get(image.controllerId());

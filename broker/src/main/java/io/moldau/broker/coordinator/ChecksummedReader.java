@@ -40,7 +40,7 @@ final class ChecksummedReader {
         return next;
     }
 
-    /** Reads until the buffer has so many bytes; false if the file has become shorter. */
+    /** Reads until the buffer has this many bytes; false if the file has become shorter. */
     private boolean fill(int bytes) throws IOException {
         if (buffer.remaining() >= bytes) {
             return true;

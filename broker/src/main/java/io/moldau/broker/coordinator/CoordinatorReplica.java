@@ -83,7 +83,7 @@ final class CoordinatorReplica<R, S extends CoordinatorState<R>, C extends Activ
         });
     }
 
-    /** Ends for good: this broker no longer has the replica. */
+    /** Ends permanently: this broker no longer has the replica. */
     void remove() {
         isRemoved = true;
         isOpen = false;

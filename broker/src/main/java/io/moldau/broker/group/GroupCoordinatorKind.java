@@ -36,7 +36,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
         this.randoms = randoms;
     }
 
-    /** What is counted of all groups. */
+    /** The metrics of all groups. */
     public Counters<GroupMetric> metrics() {
         return metrics;
     }

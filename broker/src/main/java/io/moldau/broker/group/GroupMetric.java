@@ -1,6 +1,6 @@
 package io.moldau.broker.group;
 
-/** What is counted of the groups that this broker coordinates. */
+/** The metrics of the groups that this broker coordinates. */
 public enum GroupMetric {
     OFFSETS_COMMITTED,
     OFFSETS_EXPIRED,

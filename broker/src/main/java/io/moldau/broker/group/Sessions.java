@@ -104,7 +104,7 @@ final class Sessions {
         pending.nextDeadlineMs().ifPresent(this::watch);
     }
 
-    /** Cancels the timer for good. */
+    /** Cancels the timer permanently. */
     void stop() {
         if (timer != null) {
             timer.cancel();

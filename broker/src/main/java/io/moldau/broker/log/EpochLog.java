@@ -64,7 +64,7 @@ final class EpochLog {
         begun |= epochs.assign(epoch, endOffset);
     }
 
-    /** Follows the append of a batch. */
+    /** Called after the append of a batch. */
     void appended(int epoch, long baseOffset) {
         if (epoch > epochs.latestEpoch()) {
             begun |= epochs.assign(epoch, baseOffset);
@@ -77,7 +77,9 @@ final class EpochLog {
         }
     }
 
-    /** Follows a method of {@link #epochs()} that may remove entries; {@code changed} is what that method returned. */
+    /**
+     * Called after a method of {@link #epochs()} that may remove entries; {@code changed} is what that method returned.
+     */
     void truncated(boolean changed) {
         if (changed) {
             outdated = true;

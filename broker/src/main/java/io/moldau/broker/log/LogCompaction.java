@@ -135,7 +135,7 @@ public final class LogCompaction {
     };
 
     /**
-     * Follows a truncation: the cleaner reads again what is appended behind it.
+     * Called after a truncation: the cleaner reads again what is appended behind it.
      *
      * @return whether that lowers the offset up to which the log is clean
      */
@@ -152,7 +152,7 @@ public final class LogCompaction {
         return lowered;
     }
 
-    /** Follows a changed configuration: a topic that is no longer compacted loses nothing more. */
+    /** Called after a changed configuration: a topic that is no longer compacted loses nothing more. */
     void configured(TopicConfig.Compaction rules) {
         if (!rules.enabled() && running != null) {
             running.abort();

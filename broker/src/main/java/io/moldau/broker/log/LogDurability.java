@@ -78,7 +78,7 @@ final class LogDurability {
         onFlushed = listener;
     }
 
-    /** Follows an append. The first one starts to force the directory and the topic id. */
+    /** Called after an append. The first one starts to force the directory and the topic id. */
     void appended() {
         if (!directoryRequested) {
             directoryRequested = true;
@@ -206,8 +206,8 @@ final class LogDurability {
     }
 
     /**
-     * Follows a truncation. The checkpoint of the high watermark follows at once: a start after a kill would take a log
-     * that ends below it for one that has lost records.
+     * Called after a truncation. The checkpoint of the high watermark follows at once: a start after a kill would take
+     * a log that ends below it for one that has lost records.
      *
      * @return whether that lowers a checkpoint
      */
@@ -225,7 +225,7 @@ final class LogDurability {
         return lowered;
     }
 
-    /** Follows a full truncation: the log is empty, so there is nothing to flush. */
+    /** Called after a full truncation: the log is empty, so there is nothing to flush. */
     void restartedAt(long offset) {
         truncations++;
         recoveryPoint = offset;

@@ -59,7 +59,9 @@ final class ProducerLog {
         }
     }
 
-    /** Follows the append of a batch to a segment, whose index gets the transaction that the batch aborts, if any. */
+    /**
+     * Called after the append of a batch to a segment, whose index gets the transaction that the batch aborts, if any.
+     */
     void appended(RecordBatch batch, Segment segment) throws IOException {
         AbortedTransaction aborted = states.appended(batch);
         if (aborted != null) {
@@ -132,18 +134,18 @@ final class ProducerLog {
                 context.services().producerExpirationMs().getAsLong());
     }
 
-    /** Follows a full truncation. */
+    /** Called after a full truncation. */
     void clear() throws IOException {
         states.clear();
         snapshots.deleteAll();
     }
 
-    /** Follows the replacement of all segments between two offsets by one: only segments have snapshots. */
+    /** Called after the replacement of all segments between two offsets by one: only segments have snapshots. */
     void mergedBetween(long startOffset, long endOffset) throws IOException {
         snapshots.deleteBetween(startOffset, endOffset);
     }
 
-    /** Follows the deletion of all segments below {@code startOffset}. */
+    /** Called after the deletion of all segments below {@code startOffset}. */
     void deletedBefore(long startOffset) throws IOException {
         snapshots.deleteBefore(startOffset);
     }

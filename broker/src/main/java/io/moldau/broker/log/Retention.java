@@ -113,7 +113,7 @@ final class Retention {
 
     /**
      * The time from which a segment's age counts: its largest timestamp, but no later than its last append. Records
-     * with a timestamp in the future would keep it for ever otherwise (KAFKA-6482).
+     * with a timestamp in the future would keep it forever otherwise (KAFKA-6482).
      */
     private static long ageStartMs(long maxTimestampMs, long lastAppendMs) {
         return maxTimestampMs < 0 ? lastAppendMs : Math.min(maxTimestampMs, lastAppendMs);

@@ -51,7 +51,7 @@ final class ClusterMetrics {
         Map<Integer, ChannelMetrics.Requests> present =
                 Map.copyOf(sources.channels().byBroker());
         receivers.entrySet().removeIf(known -> {
-            // A broker that has registered again has other requests.
+            // A broker that has registered again gets new request metrics.
             boolean gone = present.get(known.getKey()) != known.getValue();
             if (gone) {
                 String id = known.getKey().toString();

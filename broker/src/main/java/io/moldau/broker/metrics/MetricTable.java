@@ -35,10 +35,10 @@ final class MetricTable {
         return clock;
     }
 
-    /** A metric that follows its counters at intervals. */
+    /** A metric that reads its counters at intervals. */
     interface Ticking extends Metric {
 
-        /** Computes the present values. */
+        /** Computes the current values. */
         void tick(long nowNs);
     }
 

@@ -68,7 +68,7 @@ final class RecentValues {
         return sources.get().stream().mapToLong(Distribution::count).sum();
     }
 
-    /** Takes weight from older values. */
+    /** Decays the weights of older values. */
     void tick(long nowNs) {
         Collection<Distribution> present = sources.get();
         if (!present.isEmpty()) {
@@ -79,7 +79,7 @@ final class RecentValues {
         }
     }
 
-    /** The present values. A reader of an MBean takes one for each attribute, so an empty one costs nothing. */
+    /** The current values. A reader of an MBean takes one for each attribute, so an empty one costs nothing. */
     Snapshot snapshot() {
         Collection<Distribution> present = sources.get();
         if (present.isEmpty()) {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** The metrics of everything that a broker has once: its state, parked requests, coordinators, logs, and ZooKeeper. */
 final class ServerMetrics {
 
-    /** Kafka's names of what waits, and the APIs whose requests are parked here for it. */
+    /** Kafka's purgatories, each with the APIs whose parked requests it counts. */
     private static final Map<String, List<String>> PURGATORIES = Map.of(
             "Produce", List.of("Produce"),
             "Fetch", List.of("Fetch"),

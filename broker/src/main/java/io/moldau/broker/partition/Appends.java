@@ -30,7 +30,7 @@ public final class Appends {
     private final ProduceValidator validator;
 
     /**
-     * @param leadership the present one; throws NOT_LEADER_OR_FOLLOWER if there is none
+     * @param leadership the current one; throws NOT_LEADER_OR_FOLLOWER if there is none
      * @param onParked runs when a reply must wait
      */
     Appends(
@@ -141,7 +141,8 @@ public final class Appends {
      */
     public void endTransaction(TransactionMarker end, int timeoutMs, Consumer<AppendReply> reply) {
         AppendReply appended = tryAppend(ALL, wallMs -> {
-            // Without an open transaction it may be the first copy that is replicated in time, and is written again.
+            // Without an open transaction the marker is written again: its first copy may not have been replicated in
+            // time.
             if (end.hasNextEpoch() && log.producers().isInTransaction(end.producerId(), end.producerEpoch())) {
                 throw new ApiException(
                         ErrorCode.INVALID_PRODUCER_EPOCH,

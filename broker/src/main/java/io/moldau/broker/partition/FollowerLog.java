@@ -34,7 +34,7 @@ public final class FollowerLog {
     /** Runs when consumers may see more records, or fewer. */
     private final Runnable onVisible;
 
-    /** In which this replica follows. */
+    /** The leader epoch in which this replica follows. */
     private int followedEpoch;
 
     /** Whether a reassignment adds this replica. */

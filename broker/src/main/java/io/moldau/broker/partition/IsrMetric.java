@@ -1,6 +1,6 @@
 package io.moldau.broker.partition;
 
-/** What is counted of the ISRs of all partitions that this broker leads. */
+/** The metrics of the ISRs of all partitions that this broker leads. */
 public enum IsrMetric {
     SHRINKS("IsrShrinksPerSec"),
     EXPANDS("IsrExpandsPerSec"),

@@ -248,7 +248,7 @@ final class LeaderState {
      * A follower that has reached the high watermark has every acknowledged record only if it has also reached the
      * start of this epoch: until the followers have fetched, this leader's high watermark may be lower than that of the
      * leader before. It also needs what the in-sync replicas have beyond the high watermark, which stays while the ISR
-     * is too small. A follower that joined there would soon lag and leave again; each time, producers would send anew
+     * is too small. A follower that joined there would soon lag and leave again; each time, producers would send again
      * what is in the log already, and the follower would never catch up.
      */
     private boolean mayJoin(int replica, long offset) {

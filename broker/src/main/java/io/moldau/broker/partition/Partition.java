@@ -95,7 +95,7 @@ public final class Partition {
         return log.highWatermark();
     }
 
-    /** How many records that consumers see at the leader are missing here; 0 while this replica leads. */
+    /** How many records this replica is behind the leader's high watermark; 0 while this replica leads. */
     public long lag() {
         return role() instanceof Follower ? followerLog.lag() : 0;
     }

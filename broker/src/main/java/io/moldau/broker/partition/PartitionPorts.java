@@ -26,7 +26,7 @@ record PartitionPorts(
         Consumer<Partition> onParked,
         Consumer<Partition> onLeading) {
 
-    /** What log lines about a change of a partition begin with: who says it, and the leader epoch and offset. */
+    /** The prefix of log lines about a change of a partition: the broker, the leader epoch and offset. */
     String position(Log log, int leaderEpoch) {
         return "[Broker id=" + brokerId + "] " + log.partition() + " epoch " + leaderEpoch + " offset "
                 + log.endOffset();

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a producer's batch before it is appended: its checksum, its header, and its records, if they are not
- * compressed or if compaction needs their keys. Then compresses it anew if the topic has a codec of its own ({@code
+ * compressed or if compaction needs their keys. Then compresses it again if the topic has a codec of its own ({@code
  * compression.type}). Owned by the partition's loop.
  */
 final class ProduceValidator {
 
     /**
-     * Limit on the decompressed records of a batch that is compressed anew, which occupies the loop. A larger batch is
+     * Limit on the decompressed records of a batch that is compressed again, which occupies the loop. A larger batch is
      * stored as it comes.
      */
     private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
@@ -33,7 +33,7 @@ final class ProduceValidator {
     private final Counters<TopicMetric> metrics;
     private int maxBatchBytes;
 
-    /** How batches are stored; null for as they come. */
+    /** The topic's compression; null to keep the producer's. */
     private @Nullable Compression compression;
 
     ProduceValidator(TopicConfig config, Counters<TopicMetric> metrics) {

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads from one replica, for the followers of this leader and for consumers: each sees what its kind may see. Owned by
- * the partition's loop.
+ * Reads from one replica, for the followers of this leader and for consumers: each reads up to the offset that is
+ * visible to it. Owned by the partition's loop.
  */
 public final class Reads {
 
     private static final int UNKNOWN_EPOCH = -1;
     private static final int NO_BROKER = -1;
 
-    /** The present leadership of this replica. */
+    /** The current leadership of this replica. */
     interface Leadership {
 
         /**

@@ -3,7 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.protocol.record.BatchDefect;
 import org.jspecify.annotations.Nullable;
 
-/** What is counted of each topic, and of all topics together. */
+/** The metrics of each topic, and of all topics together. */
 public enum TopicMetric {
     MESSAGES_IN("MessagesInPerSec"),
     BYTES_IN("BytesInPerSec"),
@@ -46,7 +46,7 @@ public enum TopicMetric {
         return compareTo(REPLICATION_BYTES_IN) < 0;
     }
 
-    /** What counts the batches with this defect, or null. */
+    /** The metric that counts batches with this defect, or null. */
     static @Nullable TopicMetric of(BatchDefect defect) {
         return switch (defect) {
             case MISSING_KEY -> MISSING_KEYS;

@@ -37,7 +37,7 @@ final class VerificationGuard {
     /** The first sequence number of offsets, which have none: no batch has a higher one. */
     private static final int NO_SEQUENCE = Integer.MAX_VALUE;
 
-    /** Sequence numbers begin anew with each epoch, and the coordinator may accept one epoch and refuse another. */
+    /** Sequence numbers begin again with each epoch, and the coordinator may accept one epoch and refuse another. */
     private record Producer(long id, short epoch) {}
 
     /** The batches that wait for one answer of the coordinator. */

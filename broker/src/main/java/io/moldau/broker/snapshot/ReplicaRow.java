@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param sizeInBytes of all segments, without their indexes
  * @param lastStableOffset exclusive end of what consumers of committed records may read
  * @param endOffset exclusive
- * @param lag how many records that consumers see at the leader are missing here, when the leader last answered
+ * @param lag records behind the high watermark in the leader's last response
  * @param producers how many idempotent producers the log remembers
- * @param openSinceMs when the producer of an open transaction last wrote, the most silent one's; {@link Long#MAX_VALUE}
+ * @param openSinceMs the earliest last write among the producers with an open transaction; {@link Long#MAX_VALUE}
  *     without open transactions
  * @param isDamaged whether the log is not compacted because of damage
  */

@@ -34,13 +34,13 @@ public final class Snapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-    /** How old a snapshot may be that a reader gets. */
+    /** The maximum age of a cached snapshot. */
     private static final long MAX_AGE_MS = 1_000;
 
     /** How many replicas a loop describes before it does something else. */
     private static final int ROWS_AT_ONCE = 100;
 
-    /** How long a thread waits that may wait. */
+    /** The longest wait of a blocking reader. */
     private static final long MAX_WAIT_MS = 2_000;
 
     private record Taken(long atMs, CompletableFuture<BrokerSnapshot> result) {}

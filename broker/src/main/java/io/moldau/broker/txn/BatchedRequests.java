@@ -34,7 +34,7 @@ final class BatchedRequests<P, R> {
     /** How parts become requests, and what becomes of the answers. */
     interface Api<P, R> {
 
-        /** What a request can name once, such as a producer. */
+        /** The key of a part, such as its producer; a request contains each key once. */
         Object key(P part);
 
         /** What the request says of the key: parts with the same key and other contents go into the next request. */

@@ -1,7 +1,7 @@
 package io.moldau.broker.txn;
 
 /**
- * What every broker of the cluster knows, as clients learn it with the versions of the APIs (KIP-584).
+ * The features that every broker supports, which clients receive with ApiVersions (KIP-584).
  *
  * @param epoch tells a later value from an earlier one, whichever broker sends it; −1 while nothing is known
  * @param transactionVersion {@link #EPOCH_PER_TRANSACTION}, or 0

@@ -38,7 +38,7 @@ final class TransactionCompletion {
 
     private Loop.@Nullable Timer retry;
 
-    /** By id, what waits for the end of its transaction. */
+    /** The callbacks that wait for the end of a transaction, by transactional id. */
     private final Map<String, List<Waiter>> waiters = new HashMap<>();
 
     /** Read by the loop that sends markers. */

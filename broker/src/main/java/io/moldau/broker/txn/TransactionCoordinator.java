@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * runs on the partition's loop and replies once, now or later, on that loop. The caller has made sure that the
  * transactional id is this partition's, and that the topics exist.
  *
- * <p>A reply that promises something leaves when every in-sync replica has the record of it.
+ * <p>The coordinator confirms a change only when every in-sync replica has its record.
  */
 public final class TransactionCoordinator implements ActiveCoordinator {
 
@@ -55,7 +55,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         this.clock = clock;
     }
 
-    /** Continues where the coordinator before stopped. */
+    /** Continues where the previous coordinator stopped. */
     void begin() {
         completion.begin();
         expiration.begin();
@@ -70,11 +70,11 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     }
 
     /**
-     * Makes the caller the one producer of a transactional id. An open transaction of the producer before is aborted
+     * Makes the caller the one producer of a transactional id. An open transaction of the previous producer is aborted
      * first; the caller has to ask again until that is done.
      *
-     * @param expected the producer that the caller has been, when it continues after an error (KIP-360); null for a new
-     *     one
+     * @param expected the caller's previous producer id and epoch, when it continues after an error (KIP-360); null for
+     *     a new one
      */
     public void initProducerId(
             String id, int timeoutMs, @Nullable TransactionalProducer expected, Consumer<InitProducerIdResult> reply) {
@@ -133,8 +133,8 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     }
 
     /**
-     * Adds partitions to the producer's transaction, which begins with the first. While the markers of the one before
-     * are written, the reply waits a moment for them.
+     * Adds partitions to the producer's transaction, which begins with the first. While the markers of the previous
+     * transaction are written, the reply waits a moment for them.
      */
     public void addPartitions(
             String id, TransactionalProducer producer, Set<TopicPartition> partitions, Consumer<ErrorCode> reply) {
@@ -240,7 +240,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
                 : commit && known.state().isCommit()) {
             continueAs(id, known, reply);
         } else if (!isRepeated && (known.state() == TransactionState.ONGOING || !commit)) {
-            // Also without any partition: a batch of the aborted transaction may still be on its way.
+            // Also without any partition: a batch of the aborted transaction may still be in flight.
             TransactionMetadata prepared = known.preparedWithNextEpoch(commit, clock.wallMs());
             completion.decide(id, prepared, error -> answerEnd(prepared, error, reply));
         } else {
@@ -259,7 +259,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         }
     }
 
-    /** Tells a producer, whose transaction is complete, as which producer it begins the next. */
+    /** Replies with the producer id and epoch for the next transaction, once the last one is complete. */
     private void continueAs(String id, TransactionMetadata known, Consumer<InitProducerIdResult> reply) {
         if (known.isExhausted()) {
             withProducerId(id, known::withProducerId, reply);

@@ -23,7 +23,7 @@ public final class TransactionCoordinatorKind
     private final TransactionMarkerChannel markers;
 
     /**
-     * Describes them.
+     * Holds what all transaction coordinators of a broker share.
      *
      * @param producerIds passes a new producer id to its callback, on any thread; empty when none is available
      */

@@ -18,7 +18,7 @@ final class TransactionExpiration {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionExpiration.class);
 
-    /** Ids looked at in one task, so that the loop serves others between two. */
+    /** The ids that one task checks, so that the loop can serve requests between tasks. */
     private static final int IDS_PER_TASK = 500;
 
     private final TransactionStateManager transactions;

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the markers of all coordinators of this broker to the leaders of the partitions (KIP-98): what goes to the same
- * leader goes together. A marker that a leader does not take is sent again, to whichever broker leads by then. On the
+ * Sends the markers of all coordinators of this broker to the leaders of the partitions (KIP-98): markers for the same
+ * leader share a request. A marker that a leader does not take is sent again, to whichever broker leads by then. On the
  * home loop.
  */
 public final class TransactionMarkerSender implements TransactionMarkerChannel {
@@ -55,7 +55,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
 
     /**
      * @param image the cluster as it is known now
-     * @param listener the one through which brokers reach each other
+     * @param listener the inter-broker listener
      */
     public TransactionMarkerSender(
             Supplier<MetadataImage> image, String listener, Dialer dialer, RandomGenerator random) {
@@ -64,7 +64,7 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
         this.requests = new BatchedRequests<>(new Markers(), listener, dialer, random);
     }
 
-    /** A transaction that ends. Compared by identity. */
+    /** A transaction whose markers are not all written. Compared by identity. */
     private static final class PendingTransaction {
 
         private final TransactionMarker marker;

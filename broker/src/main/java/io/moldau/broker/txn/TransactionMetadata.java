@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param producer the one producer that may use the id
  * @param previous the producer that became {@code producer}, as it asked for a higher epoch (KIP-360) or ended a
  *     transaction that raised it (KIP-890): it may not have received the answer and ask again. Null if there is none.
- *     Another coordinator knows it only of a transaction
+ *     It survives a change of coordinator only in the second case
  * @param timeoutMs how long a transaction may last
  * @param partitions those of the open transaction
  * @param startMs wall time when the last transaction began, −1 before the producer's first
@@ -48,10 +48,10 @@ public record TransactionMetadata(
     }
 
     /**
-     * Whether a caller may initialize the id: a new producer takes it from the present one, and a producer that names
-     * itself must not have been replaced. Who asks again for an epoch that is in use already does so too late.
+     * Whether a caller may initialize the id: a new producer takes it from the current one, and a producer that names
+     * itself must not have been replaced. A retry is refused once the new epoch is in use.
      *
-     * @param expected the producer that the caller has been, or null for a new one
+     * @param expected the caller's previous producer id and epoch, or null for a new one
      */
     boolean admits(@Nullable TransactionalProducer expected) {
         return expected == null || expected.equals(producer) || expected.equals(previous);
@@ -62,14 +62,14 @@ public record TransactionMetadata(
         return isExhausted() || (producer.epoch() >= LAST_EPOCH && (expected == null || expected.equals(producer)));
     }
 
-    /** The next epoch for the producer; the present one for a producer that asks again. */
+    /** The next epoch for the producer; the current one for a producer that asks again. */
     TransactionMetadata initialized(@Nullable TransactionalProducer expected, int newTimeoutMs, long nowMs) {
         return expected != null && expected.equals(previous)
                 ? initialized(producer, previous, newTimeoutMs, nowMs)
                 : initialized(nextEpoch(), expected, newTimeoutMs, nowMs);
     }
 
-    /** Whether the end of the last transaction has made the producer {@code producer} from {@code previous}. */
+    /** Whether the end of the last transaction bumped the epoch from {@code previous} to {@code producer}. */
     boolean hasEndedWithNextEpoch() {
         return previous != null && state.isDecided();
     }
@@ -83,7 +83,7 @@ public record TransactionMetadata(
         return new TransactionalProducer(producer.id(), (short) Math.min(producer.epoch() + 1, Short.MAX_VALUE));
     }
 
-    /** These partitions take part, in a new transaction if none is open. */
+    /** Adds partitions, and begins a transaction if none is open. */
     TransactionMetadata withPartitions(Set<TopicPartition> added, long nowMs) {
         // Sorted: two runs with the same input write the same records.
         Set<TopicPartition> all = new TreeSet<>(partitions);

@@ -44,7 +44,7 @@ public final class TransactionPlacement {
     private volatile FinalizedFeatures features = FinalizedFeatures.UNKNOWN;
 
     /**
-     * What a registration says.
+     * What a broker supports, according to its registration.
      *
      * @param brokerEpoch grows with each registration in the cluster
      */
@@ -56,7 +56,7 @@ public final class TransactionPlacement {
         this.image = image;
     }
 
-    /** Follows who lives; on the home loop. */
+    /** Watches the registrations of the live brokers; on the home loop. */
     public void onImage(MetadataImage next) {
         if (store.sessionId() != sessionId) {
             sessionId = store.sessionId();
@@ -69,7 +69,8 @@ public final class TransactionPlacement {
     }
 
     /**
-     * Reads a registration now and after each of its changes, also when the broker has gone and comes back as another.
+     * Reads a registration now and after each of its changes, also when the broker leaves and returns with other
+     * features.
      */
     private void watchRegistration(int brokerId) {
         store.read(StorePaths.broker(brokerId), () -> watchRegistration(brokerId), outcome -> {
@@ -97,8 +98,8 @@ public final class TransactionPlacement {
     }
 
     /**
-     * The cluster knows what each registered broker knows. The last registration gives the epoch: that of a broker that
-     * knows less is higher than all that clients received before, and when it leaves, the epoch is one more.
+     * Finalizes the lowest version that a registered broker supports. The features' epoch is the highest broker epoch,
+     * so it rises when an older broker joins. When that broker leaves, the epoch rises by one.
      */
     private void updateFeatures() {
         Map<Integer, BrokerFeatures> known = brokerFeatures;
@@ -119,7 +120,7 @@ public final class TransactionPlacement {
         }
     }
 
-    /** What every broker knows, for clients. */
+    /** The features that every broker supports. */
     public FinalizedFeatures features() {
         return features;
     }

@@ -3,7 +3,7 @@ package io.moldau.broker.txn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that a transaction coordinator passes through its log.
+ * A record of the transaction log.
  *
  * @param metadata null if the transactional id is no longer known
  */

@@ -29,8 +29,7 @@ public final class TransactionRecordFormat implements RecordFormat<TransactionRe
     private static final int VALUE_WITH_PREVIOUS = 1;
 
     /**
-     * Transactions end with the next epoch in this version of their protocol (KIP-890), and are repeated in earlier
-     * ones.
+     * The transaction version from which the end of a transaction bumps the producer epoch (KIP-890).
      */
     private static final short NEXT_EPOCH_SINCE = 2;
 

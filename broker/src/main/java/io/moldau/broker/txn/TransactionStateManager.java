@@ -46,7 +46,7 @@ final class TransactionStateManager {
         return pending.containsKey(id);
     }
 
-    /** Keeps other transitions off while the metadata of the next is not known yet, until {@link #release}. */
+    /** Blocks other transitions while the metadata of the next is not known yet, until {@link #release}. */
     void reserve(String id) {
         pending.merge(id, 1, Integer::sum);
     }
@@ -59,7 +59,7 @@ final class TransactionStateManager {
      * Makes a transition.
      *
      * @param replicated runs on the loop, once, now or later: NONE when every in-sync replica has the record. After an
-     *     error {@link #find} shows whether the transition was refused or may still come to count
+     *     error {@link #find} shows whether the transition was refused or may still take effect
      */
     void append(String id, TransactionMetadata next, Consumer<ErrorCode> replicated) {
         reserve(id);

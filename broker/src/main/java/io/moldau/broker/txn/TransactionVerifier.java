@@ -33,17 +33,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the coordinator of a transaction whether a partition is in it, or to add it (KIP-890). A batch that is delayed
  * on its way and arrives after the end of its transaction would otherwise begin one that nothing ends, and hold back
- * the readers of committed records for good.
+ * the readers of committed records permanently.
  */
 public final class TransactionVerifier {
 
     /** Earlier versions are for producers alone. */
     private static final int LOWEST_VERSION = 4;
 
-    /** While the markers of the producer's last transaction are written, which takes about one round trip. */
+    /**
+     * The backoff while the markers of the producer's last transaction are written, which takes about one round trip.
+     */
     private static final int RETRY_MS = 5;
 
-    /** After that the producer tries again. */
+    /** After this time the broker stops retrying, and the producer retries. */
     private static final long MAX_RETRYING_NS = 1_000_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionVerifier.class);
@@ -57,9 +59,9 @@ public final class TransactionVerifier {
 
     /**
      * @param coordinators finds the coordinator of a transactional id, if there is one; called on the home loop
-     * @param listener the one through which brokers reach each other
+     * @param listener the inter-broker listener
      * @param enabled whether to ask at all ({@code transaction.partition.verification.enable}); if not, producers are
-     *     believed
+     *     trusted
      */
     public TransactionVerifier(
             Function<String, @Nullable BrokerRegistration> coordinators,
@@ -89,7 +91,7 @@ public final class TransactionVerifier {
         return times;
     }
 
-    /** How many questions were answered with an error. Any thread. */
+    /** How many verifications failed. Any thread. */
     public long failures() {
         return failures.sum();
     }
@@ -228,9 +230,8 @@ public final class TransactionVerifier {
         @Override
         public void onFailure(List<Verification> verifications, RpcFailure failure) {
             LOG.info("{} transactional appends cannot be verified: {}", verifications.size(), failure);
-            // A broker before Kafka 3.6 cannot be asked: then producers that have added their partitions are believed,
-            // as
-            // Kafka's leaders do.
+            // A coordinator before Kafka 3.6 cannot verify. Like Kafka, this leader then trusts producers that add
+            // their partitions themselves.
             answer(
                     verifications,
                     verification -> failure.retriable()

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of one partition of {@code __transaction_state} add up to: each transactional id with its metadata.
+ * The state of one partition of {@code __transaction_state}: each transactional id with its metadata.
  */
 public final class TransactionalIds implements CoordinatorState<TransactionRecord> {
 

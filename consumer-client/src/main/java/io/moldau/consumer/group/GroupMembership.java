@@ -320,7 +320,7 @@ final class GroupMembership {
         }
     }
 
-    /** The coordinator refused a request of this member in its present generation. */
+    /** The coordinator refused a request of this member in its current generation. */
     void onGenerationLost(ErrorCode error) {
         switch (error) {
             case UNKNOWN_MEMBER_ID -> becomeLost(MemberIdentity.NONE, error.message());

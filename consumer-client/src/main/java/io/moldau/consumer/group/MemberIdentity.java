@@ -26,7 +26,7 @@ record MemberIdentity(
         return memberId.isEmpty() ? "this member" : memberId;
     }
 
-    /** This member for those who commit offsets of its group. */
+    /** The identity that a transactional producer sends with the group's offsets. */
     ConsumerGroupMetadata in(String groupId, @Nullable String instanceId) {
         return isMember()
                 ? new ConsumerGroupMetadata(groupId, generation, memberId, instanceId)

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Offsets {
 
-    /** After so many attempts every broker knows a new topic; a deleted one stays unknown. */
+    /** After this many attempts every broker knows a new topic; a deleted one stays unknown. */
     private static final int MAX_ATTEMPTS_WITHOUT_TOPIC = 5;
 
     private final ConsumerGroupConfig config;

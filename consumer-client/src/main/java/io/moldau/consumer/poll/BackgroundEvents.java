@@ -56,7 +56,7 @@ public final class BackgroundEvents {
         queue.add(event);
     }
 
-    /** Ends the present wait, or the next one, with {@link WakeupException}. Any thread. */
+    /** Ends the current wait, or the next one, with {@link WakeupException}. Any thread. */
     public void wakeup() {
         if (wakeup.compareAndSet(false, true)) {
             interrupt();

@@ -34,7 +34,7 @@ final class CompletedFetch<K, V> {
     private final RecordBatches batches;
     private final AbortedRecords aborted;
 
-    /** The remaining records of the present batch; null between batches. */
+    /** The remaining records of the current batch; null between batches. */
     private @Nullable RecordIterator records;
 
     private int leaderEpoch = PartitionPosition.NO_EPOCH;

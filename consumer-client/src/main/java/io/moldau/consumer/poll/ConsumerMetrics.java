@@ -174,7 +174,7 @@ public final class ConsumerMetrics {
         metrics.remove("fetch-manager-metrics", tags(partition));
     }
 
-    /** The present values, by the names of MBeans and attributes. Any thread. */
+    /** The current values, by the names of MBeans and attributes. Any thread. */
     public Map<String, Map<String, Object>> values() {
         return metrics.values();
     }

@@ -32,7 +32,7 @@ public final class FetchBuffer<K, V> {
     /** Partitions that stop behind records in this buffer. */
     private final List<PartitionEvent> stops = new ArrayList<>();
 
-    /** What the records of the present poll may still have. */
+    /** The bytes that the current poll may still return. */
     private long bytesLeft;
 
     /** @param onReleased receives each fetch after its buffer was released */

@@ -67,8 +67,7 @@ final class Election {
 
     /**
      * Whether to replace a controller's node with our broker id and another session. Only at the first read after
-     * registering: a paused process with the same id might wake up later, and the two would replace each other for
-     * ever.
+     * registering: a paused process with the same id might wake up later, and the two would replace each other forever.
      */
     private boolean mayReplaceOurself;
 
@@ -136,8 +135,9 @@ final class Election {
     }
 
     /**
-     * Raises the epoch of this controller: a write of the previous epoch whose outcome is unknown may still be on its
-     * way, and must not take effect after the state was read again. Does nothing if this broker is not the controller.
+     * Raises the epoch of this controller: a write of the previous epoch whose outcome is unknown may still be in
+     * flight, and must not take effect after the state was read again. Does nothing if this broker is not the
+     * controller.
      */
     void renew() {
         if (role instanceof Role.Elected elected && !renewing) {
@@ -203,7 +203,7 @@ final class Election {
         return controller.ephemeralOwner() == store.sessionId();
     }
 
-    /** @param controller the node to replace, or our own, to become the controller of the present epoch */
+    /** @param controller the node to replace, or our own, to become the controller of the current epoch */
     private void readEpoch(Optional<StoredNode> controller) {
         store.read(StorePaths.CONTROLLER_EPOCH, session.bind(read -> {
             if (!read.isDone()) {

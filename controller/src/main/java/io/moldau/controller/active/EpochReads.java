@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads of the store during one controller epoch. A read that fails may hide a change for good, so it ends the epoch;
- * the next epoch reads everything.
+ * Reads of the store during one controller epoch. A read that fails may hide a change permanently, so it ends the
+ * epoch; the next epoch reads everything.
  *
  * @param lifetime of the controller epoch
  * @param onFailure ends it

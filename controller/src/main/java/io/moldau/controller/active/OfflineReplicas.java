@@ -36,7 +36,7 @@ final class OfflineReplicas {
     private final boolean uncleanByDefault;
     private final Runnable onOffline;
 
-    /** @param onOffline runs when other replicas than before are offline */
+    /** @param onOffline runs when further replicas have gone offline */
     OfflineReplicas(EpochReads reads, Decisions decisions, boolean uncleanByDefault, Runnable onOffline) {
         this.reads = reads;
         this.decisions = decisions;

@@ -53,7 +53,7 @@ final class Reassignments {
                 }));
     }
 
-    /** Follows partitions for which a reassignment may have begun. */
+    /** Tracks partitions for which a reassignment may have begun. */
     void track(Collection<TopicPartition> partitions) {
         running.addAll(partitions);
         advance(decisions.image());

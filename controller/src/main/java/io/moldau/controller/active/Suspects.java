@@ -40,7 +40,7 @@ final class Suspects {
         this.onReturned = onReturned;
     }
 
-    /** Adds a broker with its present registration; false if it was added before. */
+    /** Adds a broker with its current registration; false if it was added before. */
     boolean add(BrokerRegistration broker) {
         if (broker.equals(suspects.put(broker.id(), broker))) {
             return false;

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the brokers where the logs of partitions end whose in-sync replicas have all crashed, with one request for each
+ * Requests the log end offsets of partitions whose in-sync replicas have all crashed, with one request for each
  * broker, and elects the longest log. Lives on the controller's loop, for one controller epoch; the next controller
  * finds the same partitions in the store and asks again.
  */
@@ -41,7 +41,7 @@ final class UncleanRecoveries {
     /** Since when each partition could recover without waiting for more replicas, on the monotonic clock. */
     private final Map<TopicPartition, Long> sinceMs = new HashMap<>();
 
-    /** The answers to the latest questions. Those to earlier ones count no more: a broker may have restarted since. */
+    /** The responses to the latest requests. Earlier responses are ignored: a broker may have restarted since. */
     private Map<Integer, Map<TopicPartition, LogEnd>> logs = new HashMap<>();
 
     /** @param lifetime of the controller epoch */
@@ -103,7 +103,7 @@ final class UncleanRecoveries {
         return known;
     }
 
-    @SuppressWarnings("ReferenceEquality") // each review has a map of its own
+    @SuppressWarnings("ReferenceEquality") // each check has a map of its own
     private void elect(List<TopicPartition> partitions, Map<Integer, Map<TopicPartition, LogEnd>> answers) {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,

@@ -18,7 +18,7 @@ public final class LeaderBalance {
     /**
      * The partitions that need an election of their preferred leader.
      *
-     * @param imbalancePercent of the partitions that a broker is preferred to lead, so many may have another leader
+     * @param imbalancePercent the share of a broker's preferred partitions that may have another leader
      */
     public static List<TopicPartition> imbalanced(ClusterImage image, int imbalancePercent) {
         Map<Integer, Integer> preferredCount = new TreeMap<>();

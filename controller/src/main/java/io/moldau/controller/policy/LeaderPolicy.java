@@ -5,7 +5,7 @@ package io.moldau.controller.policy;
  *
  * @param unclean whether, unless a topic says otherwise, a replica outside the ISR may be elected
  * @param balanceIntervalMs how often preferred leaders are elected again; 0 for never
- * @param imbalancePercent of the partitions that a broker is preferred to lead, so many may have another leader
+ * @param imbalancePercent the share of a broker's preferred partitions that may have another leader
  */
 public record LeaderPolicy(boolean unclean, long balanceIntervalMs, int imbalancePercent) {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses more replicas for partitions that have too few because they were created while few brokers were live. It
- * spreads their preferred leaders anew.
+ * spreads their preferred leaders again.
  */
 public final class ReplicationFactorIncrease {
 

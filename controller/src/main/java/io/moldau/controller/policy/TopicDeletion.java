@@ -85,7 +85,7 @@ public final class TopicDeletion {
     }
 
     /**
-     * Deletes topics whose replicas have all confirmed. The answer tells of each whether it is deleted: it stays when a
+     * Deletes topics whose replicas have all confirmed. The result says which topics are deleted. A topic stays when a
      * log directory with one of its replicas failed in the meantime, as a broker that cannot read a directory confirms
      * without deleting its files.
      *

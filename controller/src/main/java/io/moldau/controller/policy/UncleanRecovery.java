@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Decides about partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
  * records. Once all of them are back, the replica with the longest log becomes the leader (KIP-966, strategy
  * "Balanced"): it has every committed record that any of them still has. The other replicas are waited for as well, but
- * not for ever.
+ * not forever.
  */
 public final class UncleanRecovery {
 

@@ -34,13 +34,13 @@ public final class NetworkChannel implements BrokerChannel {
     /** The broker epochs of brokers without the listener, so that each is logged once. */
     private final Map<Integer, Long> withoutListener = new HashMap<>();
 
-    /** @param listener the one through which brokers reach each other */
+    /** @param listener the inter-broker listener */
     public NetworkChannel(Dialer dialer, String listener) {
         this.dialer = dialer;
         this.listener = listener;
     }
 
-    /** What is counted of the requests; any thread may ask. */
+    /** The metrics of the requests; any thread may ask. */
     public ChannelMetrics metrics() {
         return metrics;
     }

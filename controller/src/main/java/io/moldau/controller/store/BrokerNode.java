@@ -26,7 +26,10 @@ public record BrokerNode(
     /** Kafka has no such field and ignores it. */
     private static final String LOST_WRITES = "moldau_lost_writes";
 
-    /** False in the registrations of early versions, which could not coordinate transactions. No other has it. */
+    /**
+     * False in the registrations of early versions, which could not coordinate transactions. Other registrations lack
+     * the field.
+     */
     private static final String TRANSACTIONS = "moldau_transactions";
 
     /**

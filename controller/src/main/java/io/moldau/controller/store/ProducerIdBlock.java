@@ -1,7 +1,7 @@
 package io.moldau.controller.store;
 
 /**
- * Producer ids that are reserved for one broker for ever.
+ * Producer ids that are reserved for one broker forever.
  *
  * @param endId exclusive
  */

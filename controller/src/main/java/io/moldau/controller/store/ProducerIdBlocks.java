@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Allocates blocks of producer ids, unique in the cluster for ever. */
+/** Allocates blocks of producer ids, unique in the cluster forever. */
 public final class ProducerIdBlocks {
 
     private static final int MAX_ATTEMPTS = 10;

@@ -3,7 +3,7 @@ package io.moldau.controller.store;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
 
-/** What is counted of the connection to the store. The store's loop counts; any thread reads. */
+/** The metrics of the connection to the store. The store's loop counts; any thread reads. */
 public final class StoreMetrics {
 
     /** What has happened to the session. */

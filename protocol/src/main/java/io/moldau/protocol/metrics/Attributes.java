@@ -93,7 +93,7 @@ public final class Attributes {
         return Double.NaN;
     }
 
-    /** The present values by the names of the attributes. */
+    /** The current values by the names of the attributes. */
     public Map<String, Object> values() {
         Map<String, Object> now = new TreeMap<>();
         values.forEach((name, value) -> now.put(name, value.get()));

@@ -14,7 +14,7 @@ public final class AttributesBean implements DynamicMBean {
 
     private final Supplier<Map<String, Object>> attributes;
 
-    /** @param attributes the present values by the names of the attributes */
+    /** @param attributes the current values by the names of the attributes */
     public AttributesBean(Supplier<Map<String, Object>> attributes) {
         this.attributes = attributes;
     }

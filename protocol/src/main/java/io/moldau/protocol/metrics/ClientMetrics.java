@@ -69,7 +69,7 @@ public final class ClientMetrics implements AutoCloseable {
         hide(name);
     }
 
-    /** The present values, by the names of MBeans and attributes. */
+    /** The current values, by the names of MBeans and attributes. */
     public Map<String, Map<String, Object>> values() {
         Map<String, Map<String, Object>> values = new TreeMap<>();
         beans.forEach((name, attributes) -> values.put(name, attributes.values()));

@@ -3,7 +3,7 @@ package io.moldau.protocol.metrics;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How often which values occurred: times, or sizes. One loop records; any thread reads, without waiting.
+ * A histogram of times or sizes. One loop records; any thread reads, without waiting.
  *
  * <p>Values are counted in buckets that are at most a sixteenth of their lower bound wide; below 32 each value has a
  * bucket of its own. The table grows with the largest value, to 6 KiB at most.

@@ -4,7 +4,7 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.function.Supplier;
 
 /**
- * What was added to counts lately: since half a minute ago, or since the reading before that if the last one is
+ * The recent growth of counters: since half a minute ago, or since the reading before that if the last one is
  * older. Costs nothing between readings. Any thread.
  */
 @SuppressWarnings("ArrayRecordComponent") // the records are never compared

@@ -3,7 +3,7 @@ package io.moldau.broker.log.clean;
 /**
  * What one cleaning has done, or several.
  *
- * @param logs how many logs are clean further than before
+ * @param logs how many logs were cleaned
  * @param bytesBefore of the segments that were replaced
  * @param bytesAfter of their replacements
  * @param longestMs how long the longest cleaning took

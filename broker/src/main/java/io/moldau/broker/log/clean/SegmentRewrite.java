@@ -58,7 +58,7 @@ final class SegmentRewrite implements BatchPass {
         return transactions;
     }
 
-    /** Follows the last batch of all. */
+    /** Called after the last batch of all. */
     void end() throws IOException {
         if (lastDropped != null) {
             draft.append(lastDropped);

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  *
  * @param random for the jitter of segment ages; several loops use it, one after another, so it must be safe for that
  * @param maxProducers how many idempotent producers a partition remembers
- * @param producerExpirationMs after how much silence a producer is forgotten; may change, and is read on any loop
+ * @param producerExpirationMs the idle time after which a producer expires; may change, and is read on any loop
  * @param flushes receives the time of each flush in microseconds; any thread may pass one
  * @param heapBytes the memory that the broker may use
  */

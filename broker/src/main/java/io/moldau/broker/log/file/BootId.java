@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The id that the kernel draws at each boot. */
+/** The id that the kernel generates at each boot. */
 public final class BootId {
     private static final Path KERNEL_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 

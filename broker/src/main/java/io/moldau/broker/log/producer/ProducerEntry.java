@@ -60,7 +60,7 @@ final class ProducerEntry {
         return lastTimestamp;
     }
 
-    /** Whether nothing was added for so long. The time counts from the first call after the last batch or marker. */
+    /** Whether nothing was added for this long. The time counts from the first call after the last batch or marker. */
     boolean isIdleFor(long durationMs, long nowMs) {
         if (active) {
             active = false;

@@ -118,7 +118,7 @@ public final class ProducerStates {
     }
 
     /**
-     * Follows a batch that is in the log: appended by the leader or a follower, or read at a start.
+     * Applies a batch that is in the log: appended by the leader or a follower, or read at a start.
      *
      * @param batch a control batch must be whole in its buffer; of others the header suffices
      * @return the transaction that the batch aborts, or null
@@ -193,7 +193,7 @@ public final class ProducerStates {
     }
 
     /**
-     * When the producer of an open transaction last wrote, the most silent one's; {@link Long#MAX_VALUE} without open
+     * The earliest last write among the producers with an open transaction; {@link Long#MAX_VALUE} without open
      * transactions. In ms, by the timestamps of records.
      */
     public long openSinceMs() {
@@ -214,7 +214,7 @@ public final class ProducerStates {
     }
 
     /**
-     * Forgets the producers that were silent for so long and have no open transaction. The arrival of their batches
+     * Forgets the producers that were idle for this long and have no open transaction. The arrival of their batches
      * counts, not the timestamps of their records. Call it periodically: silence begins with the first call after the
      * last batch.
      *

@@ -319,13 +319,13 @@ public final class Segment {
         transactions.closeIdle();
     }
 
-    /** Closes the segment for good, with its indexes cut to size, as a clean stop does. */
+    /** Closes the segment permanently, with its indexes cut to size, as a clean stop does. */
     public void close() throws IOException {
         seal();
         abandon();
     }
 
-    /** Closes the files for good, as they are. */
+    /** Closes the files permanently, as they are. */
     public void abandon() throws IOException {
         file.release();
         indexes.close();

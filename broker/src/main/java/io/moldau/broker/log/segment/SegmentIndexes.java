@@ -110,7 +110,9 @@ final class SegmentIndexes {
         times.reserve(entries + 1);
     }
 
-    /** Follows the append of a batch at {@code position}, and indexes it if the last entry is far enough behind. */
+    /**
+     * Called after the append of a batch at {@code position}, and indexes it if the last entry is far enough behind.
+     */
     void added(RecordBatch header, int position, int intervalBytes) throws IOException {
         noteTimestamp(header);
         if (bytesSinceEntry > intervalBytes) {

@@ -26,7 +26,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedZooKeeper.class);
     private static final String HOST = "127.0.0.1";
 
-    /** Only a hang reaches it, even on a busy machine. */
+    /** Long enough for a start on a busy machine. */
     private static final long START_TIMEOUT_MS = 120_000;
 
     /**

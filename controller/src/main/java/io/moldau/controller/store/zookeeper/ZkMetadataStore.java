@@ -40,8 +40,8 @@ public final class ZkMetadataStore implements MetadataStore {
     private volatile ZkSession session;
 
     /**
-     * @param sessionTimeoutMs ZooKeeper ends the session when it receives nothing from this broker for so long
-     * @param connectionTimeoutMs a request fails when there is no connection for so long
+     * @param sessionTimeoutMs ZooKeeper ends the session when it receives nothing from this broker for this long
+     * @param connectionTimeoutMs a request fails when there is no connection for this long
      */
     public ZkMetadataStore(Loop loop, ZkAddress address, int sessionTimeoutMs, int connectionTimeoutMs) {
         this.loop = loop;

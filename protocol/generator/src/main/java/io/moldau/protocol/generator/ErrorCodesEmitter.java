@@ -4,7 +4,7 @@ import io.moldau.protocol.generator.FieldType.ArrayOf;
 import io.moldau.protocol.generator.FieldType.Primitive;
 import java.util.Locale;
 
-/** Prints the method that passes on every error code in a message, wherever the message has some. */
+/** Prints the method that passes on every error code in a message, at any depth. */
 final class ErrorCodesEmitter {
 
     private final Source out;
