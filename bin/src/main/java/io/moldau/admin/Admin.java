@@ -44,6 +44,9 @@ public interface Admin extends AutoCloseable {
     /** The cluster's transactions; usable until this client is closed. */
     TransactionAdmin transactions();
 
+    /** The SCRAM credentials of the cluster's users; usable until this client is closed. */
+    UserAdmin users();
+
     /** The cluster's coordinators; usable until this client is closed. */
     CoordinatorAdmin coordinators();
 

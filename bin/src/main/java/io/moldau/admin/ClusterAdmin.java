@@ -190,6 +190,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public UserAdmin users() {
+        return new ClusterUsers(router);
+    }
+
+    @Override
     public CoordinatorAdmin coordinators() {
         return new ClusterCoordinators(router);
     }

@@ -65,6 +65,9 @@ import io.moldau.cli.txn.TxnAbort;
 import io.moldau.cli.txn.TxnDescribe;
 import io.moldau.cli.txn.TxnFindHanging;
 import io.moldau.cli.txn.TxnList;
+import io.moldau.cli.user.UserCreate;
+import io.moldau.cli.user.UserDelete;
+import io.moldau.cli.user.UserList;
 import io.moldau.config.ClientConfig;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -140,6 +143,9 @@ final class Commands {
                         "Find transactions that no coordinator will end",
                         c -> new TxnFindHanging(c, admins, InstantSource.system()))
                 .add("txn abort", "End a hanging transaction in a partition", c -> new TxnAbort(c, admins))
+                .add("user list", "List the SCRAM users", c -> new UserList(c, admins))
+                .add("user create", "Create a SCRAM user, or replace its password", c -> new UserCreate(c, admins))
+                .add("user delete", "Delete the credentials of a SCRAM user", c -> new UserDelete(c, admins))
                 .add(
                         "coordinator describe",
                         "Show the checkpoints and recoveries of coordinators",

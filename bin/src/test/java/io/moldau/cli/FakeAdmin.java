@@ -17,6 +17,7 @@ import io.moldau.admin.ProbeAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.TransactionAdmin;
+import io.moldau.admin.UserAdmin;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
@@ -37,6 +38,7 @@ public final class FakeAdmin implements Admin {
     public final FakePartitions partitions = new FakePartitions(topics);
     public final FakeGroups groups = new FakeGroups();
     public final FakeTransactions transactions = new FakeTransactions();
+    public final FakeUsers users = new FakeUsers();
     public final FakeLogs logs = new FakeLogs();
     public final List<CoordinatorDescription> coordinators = new ArrayList<>();
     public final Map<Integer, Probe> probes = new TreeMap<>();
@@ -112,6 +114,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public TransactionAdmin transactions() {
         return transactions;
+    }
+
+    @Override
+    public UserAdmin users() {
+        return users;
     }
 
     @Override

@@ -43,10 +43,12 @@ import io.moldau.broker.api.group.OffsetFetchHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.produce.ProduceHandler;
+import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.MetadataCache;
@@ -143,7 +145,9 @@ record Handlers(
     private List<ApiHandler<?>> ofSecurity() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
         handlers.add(new DescribeClientQuotasHandler(ports.store(), ports.home()));
-        handlers.add(new DescribeUserScramCredentialsHandler(ports.store(), ports.home()));
+        ScramUsers users = new ScramUsers(ports.store(), ports.home(), configs.stored());
+        handlers.add(new DescribeUserScramCredentialsHandler(users));
+        handlers.add(new AlterUserScramCredentialsHandler(users));
         return handlers;
     }
 

@@ -37,6 +37,11 @@ public enum ScramMechanism {
                 .findFirst();
     }
 
+    /** The mechanism with that {@link #id}. */
+    public static Optional<ScramMechanism> withId(byte id) {
+        return Arrays.stream(values()).filter(mechanism -> mechanism.id == id).findFirst();
+    }
+
     /** The number in requests (KIP-554). */
     public byte id() {
         return id;

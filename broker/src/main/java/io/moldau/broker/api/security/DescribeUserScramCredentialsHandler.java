@@ -2,11 +2,8 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.Duplicates;
+import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.network.Request;
-import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.cluster.StoredNames;
-import io.moldau.controller.store.ClientSettings;
-import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -15,30 +12,20 @@ import io.moldau.protocol.message.DescribeUserScramCredentialsRequest.UserName;
 import io.moldau.protocol.message.DescribeUserScramCredentialsResponse;
 import io.moldau.protocol.message.DescribeUserScramCredentialsResponse.CredentialInfo;
 import io.moldau.protocol.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
-import io.moldau.protocol.runtime.Loop;
-import java.util.ArrayList;
+import io.moldau.protocol.security.ScramMechanism;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Lists which users have SCRAM credentials in ZooKeeper, without the credentials (KIP-554). */
 public final class DescribeUserScramCredentialsHandler implements ApiHandler<DescribeUserScramCredentialsRequest> {
 
-    /** The numbers of the mechanisms in the protocol, by their keys among the settings of a user. */
-    private static final Map<String, Byte> MECHANISMS = Map.of("SCRAM-SHA-256", (byte) 1, "SCRAM-SHA-512", (byte) 2);
+    private final ScramUsers users;
 
-    private static final Pattern ITERATIONS = Pattern.compile("(?:^|,)iterations=(\\d{1,9})(?:,|$)");
-
-    private final MetadataStore store;
-    private final Loop storeLoop;
-
-    public DescribeUserScramCredentialsHandler(MetadataStore store, Loop storeLoop) {
-        this.store = store;
-        this.storeLoop = storeLoop;
+    public DescribeUserScramCredentialsHandler(ScramUsers users) {
+        this.users = users;
     }
 
     @Override
@@ -48,7 +35,7 @@ public final class DescribeUserScramCredentialsHandler implements ApiHandler<Des
 
     @Override
     public void handle(Request request, DescribeUserScramCredentialsRequest message) {
-        storeLoop.run(() -> ClientSettings.read(store, read -> {
+        users.describe(read -> {
             if (read.isDone()) {
                 request.respond(DescribeUserScramCredentialsResponse.builder()
                         .errorMessage(null)
@@ -60,7 +47,7 @@ public final class DescribeUserScramCredentialsHandler implements ApiHandler<Des
                         new ApiException(
                                 ErrorCode.UNKNOWN_SERVER_ERROR, "the credentials could not be read: " + read)));
             }
-        }));
+        });
     }
 
     @Override
@@ -72,24 +59,13 @@ public final class DescribeUserScramCredentialsHandler implements ApiHandler<Des
                 .build();
     }
 
-    private static Map<String, List<CredentialInfo>> credentials(Map<ConfigEntity, Map<String, String>> settings) {
+    private static Map<String, List<CredentialInfo>> credentials(Map<String, Map<ScramMechanism, Integer>> users) {
         Map<String, List<CredentialInfo>> credentials = new TreeMap<>();
-        settings.forEach((entity, values) -> {
-            String user = StoredNames.decode(entity.name());
-            if (entity.kind() == ConfigEntity.Kind.USERS && !entity.name().contains("/") && user != null) {
-                List<CredentialInfo> infos = new ArrayList<>();
-                values.forEach((key, value) -> {
-                    Matcher iterations = ITERATIONS.matcher(value);
-                    Byte mechanism = MECHANISMS.get(key);
-                    if (mechanism != null && iterations.find()) {
-                        infos.add(new CredentialInfo(mechanism, Integer.parseInt(iterations.group(1))));
-                    }
-                });
-                if (!infos.isEmpty()) {
-                    credentials.put(user, infos);
-                }
-            }
-        });
+        users.forEach((user, iterations) -> credentials.put(
+                user,
+                iterations.entrySet().stream()
+                        .map(each -> new CredentialInfo(each.getKey().id(), each.getValue()))
+                        .toList()));
         return credentials;
     }
 

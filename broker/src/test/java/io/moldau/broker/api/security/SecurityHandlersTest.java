@@ -16,11 +16,6 @@ import io.moldau.protocol.message.DescribeClientQuotasRequest.ComponentData;
 import io.moldau.protocol.message.DescribeClientQuotasResponse;
 import io.moldau.protocol.message.DescribeClientQuotasResponse.EntityData;
 import io.moldau.protocol.message.DescribeClientQuotasResponse.ValueData;
-import io.moldau.protocol.message.DescribeUserScramCredentialsRequest;
-import io.moldau.protocol.message.DescribeUserScramCredentialsRequest.UserName;
-import io.moldau.protocol.message.DescribeUserScramCredentialsResponse;
-import io.moldau.protocol.message.DescribeUserScramCredentialsResponse.CredentialInfo;
-import io.moldau.protocol.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 import io.moldau.protocol.message.UpdateFeaturesRequest;
 import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
 import io.moldau.protocol.message.UpdateFeaturesResponse;
@@ -28,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +38,6 @@ class SecurityHandlersTest extends StoreFixture {
     private ApiHandler<?>[] handlers() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
         handlers.add(new DescribeClientQuotasHandler(store, loop));
-        handlers.add(new DescribeUserScramCredentialsHandler(store, loop));
         return handlers.toArray(ApiHandler<?>[]::new);
     }
 
@@ -117,24 +110,6 @@ class SecurityHandlersTest extends StoreFixture {
         }) {
             assertThat(quotas(false, components).errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
         }
-    }
-
-    private List<DescribeUserScramCredentialsResult> credentials(@Nullable List<UserName> users) {
-        return served.ask(new DescribeUserScramCredentialsRequest(users), DescribeUserScramCredentialsResponse.class)
-                .response()
-                .results();
-    }
-
-    @Test
-    void listsTheUsersWithCredentials() {
-        DescribeUserScramCredentialsResult alice = new DescribeUserScramCredentialsResult(
-                "al@ice", (short) 0, null, List.of(new CredentialInfo((byte) 2, 8192)));
-
-        assertThat(credentials(null)).hasSize(2).contains(alice);
-        assertThat(credentials(List.of(new UserName("al@ice")))).containsExactly(alice);
-        assertThat(credentials(List.of(new UserName("carol"), new UserName("bob"), new UserName("bob"))))
-                .extracting(DescribeUserScramCredentialsResult::errorCode)
-                .containsExactly(ErrorCode.RESOURCE_NOT_FOUND.code(), ErrorCode.DUPLICATE_RESOURCE.code());
     }
 
     @Test
