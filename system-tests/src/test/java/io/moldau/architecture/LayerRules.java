@@ -32,6 +32,7 @@ final class LayerRules {
                 brokerPackageDoesNotDependOn("partition", "network", "api"),
                 brokerPackageDoesNotDependOn("metadata", "network", "api", "partition", "log"),
                 brokerPackageDoesNotDependOn("network", "api", "partition", "log", "metadata"),
+                coordinatorsAndReplicationDoNotDependOnHandlers(),
                 theBrokerAloneBuildsTheGraph(),
                 theLogDoesNotDependOnTheNetwork(),
                 theLogDoesNotDependOnItsStore(),
@@ -77,6 +78,22 @@ final class LayerRules {
                         .toArray(String[]::new))
                 .as("broker." + name + " does not depend on " + List.of(others))
                 .allowEmptyShould(true);
+    }
+
+    private ArchRule coordinatorsAndReplicationDoNotDependOnHandlers() {
+        return noClasses()
+                .that()
+                .resideInAnyPackage(
+                        in("broker.coordinator"),
+                        in("broker.group"),
+                        in("broker.txn"),
+                        in("broker.replication"),
+                        in("broker.control"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(in("broker.network"), in("broker.api"))
+                .as(
+                        "coordinators, replica fetchers and broker.control depend neither on handlers nor on clients' connections");
     }
 
     private ArchRule theBrokerAloneBuildsTheGraph() {
