@@ -24,7 +24,7 @@ final class Catalogue {
     record Entry(String words, String summary, Function<Console, Callable<Integer>> create) {
 
         /** Whether it stands in for a tool of Kafka's, which have one exit code for every failure. */
-        boolean isKafkas() {
+        boolean isKafkaTool() {
             return words.startsWith("kafka-");
         }
     }

@@ -44,9 +44,11 @@ public final class Moldau {
     public static int run(Console console, String... arguments) {
         int code = new Moldau(Commands.all(), console).run(Arrays.asList(arguments));
         console.out().flush();
-        if (console.out() instanceof StandardOutput output && output.loss().isPresent()) {
+        if (console.out() instanceof StandardOutput output
+                && output.writeError().isPresent()) {
             console.err()
-                    .println("moldau: cannot write the output: " + output.loss().get());
+                    .println("moldau: cannot write the output: "
+                            + output.writeError().get());
             return code == OK ? FAILED : code;
         }
         return code;
@@ -79,7 +81,7 @@ public final class Moldau {
                         .description("Show this help")
                         .build());
         int code = line.execute(match.rest().toArray(String[]::new));
-        return code == USAGE_ERROR && match.entry().isKafkas() ? FAILED : code;
+        return code == USAGE_ERROR && match.entry().isKafkaTool() ? FAILED : code;
     }
 
     private int unknown(List<String> arguments) {
@@ -92,14 +94,14 @@ public final class Moldau {
         return USAGE_ERROR;
     }
 
-    // Classes and no lambdas: a class-data archive has no lambda for an interface as old as picocli's.
+    // Not lambdas: a class-data archive cannot store lambdas for picocli's Java 5 interfaces.
 
     private record UsageErrorHandler(Console console) implements IParameterExceptionHandler {
 
         @Override
-        public int handleParseException(ParameterException misuse, String[] arguments) {
-            CommandLine line = misuse.getCommandLine();
-            console.err().println(line.getCommandName() + ": " + decapitalized(String.valueOf(misuse.getMessage())));
+        public int handleParseException(ParameterException error, String[] arguments) {
+            CommandLine line = error.getCommandLine();
+            console.err().println(line.getCommandName() + ": " + decapitalized(String.valueOf(error.getMessage())));
             console.err().println("See " + line.getCommandName() + " --help");
             return USAGE_ERROR;
         }

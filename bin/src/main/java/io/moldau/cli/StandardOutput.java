@@ -29,7 +29,7 @@ final class StandardOutput extends PrintStream {
     }
 
     /** Why output is missing. Empty after a reader that wants no more, such as {@code head}, has closed the pipe. */
-    Optional<String> loss() {
+    Optional<String> writeError() {
         return Optional.ofNullable(target.failure)
                 .map(failure -> String.valueOf(failure.getMessage()))
                 .filter(reason -> !reason.toLowerCase(Locale.ROOT).contains("broken pipe"));

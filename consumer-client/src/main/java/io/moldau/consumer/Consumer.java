@@ -201,7 +201,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         user.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.EARLIEST)));
     }
 
-    /** Continues behind the last record of each partition. */
+    /** Continues after the last record of each partition. */
     public void seekToEnd(Collection<TopicPartition> partitions) {
         user.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.LATEST)));
     }
@@ -264,7 +264,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         return user.call(() -> queries.ends(partitions, StartPosition.EARLIEST_TIMESTAMP, timeout));
     }
 
-    /** The offset behind the last record of each partition that this consumer may read. */
+    /** The offset after the last record of each partition that this consumer may read. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout) {
         return user.call(() -> queries.ends(partitions, StartPosition.LATEST_TIMESTAMP, timeout));
     }

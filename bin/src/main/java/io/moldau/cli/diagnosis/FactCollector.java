@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class FactCollector {
 
     /** The pause between two samples of replicas that are catching up: a few fetches at least. */
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
     private static final long HOUR_MS = 3_600_000;
 
@@ -249,7 +249,7 @@ final class FactCollector {
         }
         Map<Integer, Map<TopicPartition, Long>> before = ends(outside);
         Map<TopicPartition, Long> leadersBefore = leaderEnds(copied);
-        pause.of(BETWEEN_LOOKS);
+        pause.of(SAMPLE_INTERVAL);
         Map<Integer, Map<TopicPartition, Long>> after = ends(outside);
         Map<TopicPartition, Long> leadersAfter = leaderEnds(copied);
         List<Copying> copying = new ArrayList<>();

@@ -158,7 +158,7 @@ public final class KafkaDumpLog implements Callable<Integer> {
     /** Kafka's line for each entry. */
     private final class Lines implements FileDump.Sink {
 
-        /** The position behind the last batch. */
+        /** The position after the last batch. */
         private long end;
 
         @Override

@@ -53,7 +53,7 @@ final class PlanExecutor {
         this.pause = pause;
     }
 
-    /** Removes the throttle of a move that ended without its command. */
+    /** Removes the throttle of a move that completed after its command had exited. */
     void removeLeftovers() {
         if (throttle.removeLeftovers()) {
             err.println("Removed the throttle that an earlier move had left.");

@@ -89,12 +89,12 @@ public final class Coordinators<C extends ActiveCoordinator> {
      * Queries every active coordinator.
      *
      * @param query runs on each coordinator's loop
-     * @param done receives the results, in no order, on {@code home}
+     * @param done receives the results, in no order, on {@code replyLoop}
      */
-    public <T> void queryAll(Loop home, Query<C, T> query, Results<T> done) {
+    public <T> void queryAll(Loop replyLoop, Query<C, T> query, Results<T> done) {
         List<Loop> loops = List.copyOf(byLoop.keySet());
         Gather.<Loop, LoopResults<T>>each(
-                home,
+                replyLoop,
                 loops,
                 (loop, finished) -> loop.run(() -> query(loop, query, finished)),
                 perLoop -> done.accept(
@@ -139,11 +139,11 @@ public final class Coordinators<C extends ActiveCoordinator> {
     /**
      * The status of every replica on this broker.
      *
-     * @param done receives the statuses, in no order, on {@code home}
+     * @param done receives the statuses, in no order, on {@code replyLoop}
      */
-    public void describe(Loop home, Consumer<List<CoordinatorStatus>> done) {
+    public void describe(Loop replyLoop, Consumer<List<CoordinatorStatus>> done) {
         Gather.<Loop, List<CoordinatorStatus>>each(
-                home,
+                replyLoop,
                 List.copyOf(byLoop.keySet()),
                 (loop, answer) -> loop.run(() -> {
                     List<CoordinatorStatus> statuses = new ArrayList<>();

@@ -215,7 +215,7 @@ public final class Log {
     }
 
     /**
-     * The aborted transactions that have records in a slice, and possibly some that begin shortly behind it.
+     * The aborted transactions that have records in a slice, and possibly some that begin shortly after it.
      *
      * @param fromOffset the offset that the reader requested; transactions that ended before it are left out
      * @throws ApiException CORRUPT_MESSAGE if an index of aborted transactions is damaged

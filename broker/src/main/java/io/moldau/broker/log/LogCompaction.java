@@ -135,7 +135,7 @@ public final class LogCompaction {
     };
 
     /**
-     * Called after a truncation: the cleaner reads again what is appended behind it.
+     * Called after a truncation: the cleaner reads again what is appended after it.
      *
      * @return whether that lowers the offset up to which the log is clean
      */

@@ -236,7 +236,7 @@ final class LogDurability {
 
     /**
      * Starts to make a truncation durable. A follower appends nothing before that is done: otherwise a start after a
-     * crash of the machine could find the truncated records again, with records of later epochs behind them. It could
+     * crash of the machine could find the truncated records again, with records of later epochs after them. It could
      * also trust, below the old recovery point, records that were never forced, and the cleaner could take them for
      * clean.
      *

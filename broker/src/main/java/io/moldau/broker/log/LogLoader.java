@@ -182,8 +182,8 @@ public final class LogLoader {
                     if (next != null || !cut.tornWrite()) {
                         markLostWrites(context);
                     }
-                    // The segments behind the damage first: without them, a kill leaves the damage for the next start.
-                    dropBehind(context, segments, i);
+                    // The segments after the damage first: without them, a kill leaves the damage for the next start.
+                    dropAfter(context, segments, i);
                     segment.cutAt(cut.position());
                 }
                 if (segments.after(i) != null) {
@@ -227,8 +227,8 @@ public final class LogLoader {
         }
     }
 
-    /** Deletes the segments behind damage: with them, the log would have a hole. */
-    private static void dropBehind(LogContext context, SegmentList segments, int index) throws IOException {
+    /** Deletes the segments after damage: with them, the log would have a hole. */
+    private static void dropAfter(LogContext context, SegmentList segments, int index) throws IOException {
         for (Segment lost : segments.removeFrom(index + 1)) {
             LOG.warn("{} in {}: dropping {}, which is behind the damage", context.partition(), context.dir(), lost);
             delete(context.disk(), lost);

@@ -51,7 +51,7 @@ final class ProducerLog {
 
     /**
      * Writes the snapshot of a clean stop, so that the next start need not read the active segment. Not forced: if a
-     * crash of the machine loses it, the snapshot of the last roll and the records behind it say the same.
+     * crash of the machine loses it, the snapshot of the last roll and the records after it say the same.
      */
     void close(long endOffset, boolean hasRecords) throws IOException {
         if (hasRecords && !snapshots.has(endOffset)) {
@@ -70,7 +70,7 @@ final class ProducerLog {
     }
 
     /**
-     * Makes the states those of the log below {@code endOffset}: from the newest snapshot, then from the batches behind
+     * Makes the states those of the log below {@code endOffset}: from the newest snapshot, then from the batches after
      * it. Segments without a complete index of aborted transactions get one on the way.
      *
      * <p>Batches below the log's start count as well: the marker of a transaction that a snapshot has as open may be
@@ -84,7 +84,7 @@ final class ProducerLog {
             try {
                 replay(segment, cursor, from, endOffset);
             } catch (CorruptSegmentException e) {
-                // A producer whose batches lie behind the damage counts as unknown: any sequence of its next batch is
+                // A producer whose batches lie after the damage counts as unknown: any sequence of its next batch is
                 // accepted.
                 LOG.warn("Some producers of {} are unknown: {}", context.partition(), e.getMessage());
             }

@@ -42,7 +42,7 @@ final class Retention {
         return count;
     }
 
-    /** The decision about every segment, also behind the first that stays. */
+    /** The decision about every segment, also after the first that stays. */
     List<SegmentRetention> explain(SegmentList segments, BatchCursor cursor) throws IOException {
         List<SegmentRetention> explained = new ArrayList<>(segments.size());
         boolean isBehind = false;

@@ -185,7 +185,7 @@ public final class Replicas {
                 partition.topic(),
                 config -> store.create(partition, assigned.topicId(), config, assigned.replica(), (log, error) -> {
                     if (log != null) {
-                        configureAgain(log, config);
+                        applyMissedConfig(log, config);
                         apply(log, assigned, done);
                     } else {
                         done.accept(error instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -193,8 +193,8 @@ public final class Replicas {
                 }));
     }
 
-    /** A configuration that changed while the log was created went to the replicas there were, without this one. */
-    private void configureAgain(Log log, TopicConfig createdWith) {
+    /** A change of configuration reaches only existing replicas, so a log that is being created misses it. */
+    private void applyMissedConfig(Log log, TopicConfig createdWith) {
         TopicConfig current = currentConfigs.apply(log.partition().topic());
         if (!current.equals(createdWith)) {
             partitions.shardOf(log.partition()).loop().execute(() -> log.configure(current));
@@ -315,9 +315,9 @@ public final class Replicas {
                 .toList();
         Gather<LogEndPartitionResult> ends =
                 new Gather<>(loop, ids.size(), all -> reply.accept(ReplicaResponses.logEnds(request, all)));
-        partitions.forEach(ids, (shard, place) -> {
-            TopicPartition id = ids.get(place);
-            ends.put(place, ReplicaResponses.logEnd(id.partition(), shard.find(id)));
+        partitions.forEach(ids, (shard, index) -> {
+            TopicPartition id = ids.get(index);
+            ends.put(index, ReplicaResponses.logEnd(id.partition(), shard.find(id)));
         });
     }
 

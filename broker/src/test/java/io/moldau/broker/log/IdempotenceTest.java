@@ -54,7 +54,7 @@ class IdempotenceTest {
 
     /**
      * A partitioned leader does not answer, but followers copy its log. The producer sends its next batches to the new
-     * leader, and retries the ones without an answer when the old leader refuses them: they are far behind the window
+     * leader, and retries the ones without an answer when the old leader refuses them: they are far beyond the window
      * by then.
      */
     @Test

@@ -24,7 +24,7 @@ public final class EndOffsets {
         return Math.max(0, logStartOffset);
     }
 
-    /** The offset behind the last record that a consumer may read, or {@link #UNKNOWN}. */
+    /** The offset after the last record that a consumer may read, or {@link #UNKNOWN}. */
     public long end(boolean readCommitted) {
         long stable = lastStableOffset;
         return readCommitted && stable != UNKNOWN ? stable : highWatermark;

@@ -28,7 +28,7 @@ final class FetchedPartitions {
      * The complete batches of one partition in a response.
      *
      * @param buffer part of the frame, not retained
-     * @param nextOffset behind the last batch
+     * @param nextOffset after the last batch
      * @param lastEpoch leader epoch of the last batch
      * @param defect why the batches cannot be read, or null
      */

@@ -8,7 +8,7 @@ import io.moldau.protocol.api.TopicPartition;
  */
 final class PartitionFetch {
 
-    /** One that the user's thread reads, and one behind it. */
+    /** One that the user's thread reads, and one after it. */
     static final int MAX_BUFFERED = 2;
 
     private sealed interface State {}
@@ -16,7 +16,7 @@ final class PartitionFetch {
     /** The first offset is being looked up. */
     private record AwaitingOffset() implements State {}
 
-    /** Fetched from {@code offset} on, behind a record of {@code lastEpoch} or −1, not before {@code notBeforeMs}. */
+    /** Fetched from {@code offset} on, after a record of {@code lastEpoch} or −1, not before {@code notBeforeMs}. */
     private record Fetching(long offset, int lastEpoch, long notBeforeMs) implements State {}
 
     /** After an error that only the user can resolve. */

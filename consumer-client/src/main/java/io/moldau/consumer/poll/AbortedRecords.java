@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class AbortedRecords {
 
-    /** Transactions whose first offset is behind the batches seen so far. */
+    /** Transactions whose first offset is after the batches seen so far. */
     private final Queue<AbortedTransaction> ahead =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 

@@ -158,7 +158,7 @@ public final class Assignment {
         loop.execute(() -> fetcher.stop(position.name()));
     }
 
-    /** The offset behind the last returned record of each partition whose position is known. */
+    /** The offset after the last returned record of each partition whose position is known. */
     public Map<TopicPartition, OffsetAndMetadata> consumed() {
         Map<TopicPartition, OffsetAndMetadata> consumed = new LinkedHashMap<>();
         for (PartitionPosition position : positions.values()) {

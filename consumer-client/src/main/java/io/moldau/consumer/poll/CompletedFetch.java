@@ -65,7 +65,7 @@ final class CompletedFetch<K, V> {
         return fetched;
     }
 
-    /** The offset behind everything that was returned or skipped. */
+    /** The offset after everything that was returned or skipped. */
     long position() {
         return position;
     }

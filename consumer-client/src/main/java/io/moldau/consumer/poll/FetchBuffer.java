@@ -29,7 +29,7 @@ public final class FetchBuffer<K, V> {
     private final RecordReader reader;
     private final Deque<CompletedFetch<K, V>> fetches = new ArrayDeque<>();
 
-    /** Partitions that stop behind records in this buffer. */
+    /** Errors and truncations that take effect once their partition's buffered records are returned. */
     private final List<PartitionEvent> stops = new ArrayList<>();
 
     /** The bytes that the current poll may still return. */
@@ -75,7 +75,7 @@ public final class FetchBuffer<K, V> {
         }
     }
 
-    /** Lets partitions stop whose records were all returned. */
+    /** Applies the pending errors and truncations of partitions without buffered records. */
     private void stopDrained() {
         for (Iterator<PartitionEvent> all = stops.iterator(); all.hasNext(); ) {
             PartitionEvent stopped = all.next();
@@ -110,7 +110,7 @@ public final class FetchBuffer<K, V> {
     }
 
     /**
-     * The next records, at most {@code max}, and no more after those that together have {@code fetch.max.bytes}: small
+     * Returns at most {@code max} records, and stops when their size reaches {@code fetch.max.bytes}: small
      * batches may decompress to large ones.
      *
      * @throws ConsumeException if a partition has failed and no record comes before the failure, once for each failure;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A new controller can complete any prefix of a decision's operations. Therefore a transaction is sent only when all
  * before it have succeeded, with one exception, which lets thousands of leader changes take one round trip:
  * transactions that only replace the leader and ISR of partitions are pipelined. Each such write checks the version of
- * the state that it replaces and concerns no other partition. When one transaction fails, those behind it may still
+ * the state that it replaces and concerns no other partition. When one transaction fails, those after it may still
  * succeed: each partition then has either its old state or the decided one, as if the controller had died after some of
  * the writes.
  *

@@ -41,25 +41,28 @@ public final class BrokerChange {
                 appeared.add(now);
             }
         }
-        Decision.Draft draft = new Decision.Draft();
+        Decision.Builder builder = new Decision.Builder();
         List<TopicPartition> withoutIsr = new ArrayList<>(0);
-        ClusterImage next = apply(draft, image, gone, uncleanByDefault);
+        ClusterImage next = apply(builder, image, gone, uncleanByDefault);
         for (BrokerRegistration broker : appeared) {
             if (broker.lostWrites()) {
-                next = ReelectAll.removeFromIsrs(draft, next, broker.id(), withoutIsr);
+                next = ReelectAll.removeFromIsrs(builder, next, broker.id(), withoutIsr);
             }
         }
-        apply(draft, next, appeared.stream().map(BrokerAppeared::new).toList(), uncleanByDefault);
-        return draft.answer(withoutIsr);
+        apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList(), uncleanByDefault);
+        return builder.answer(withoutIsr);
     }
 
     private static ClusterImage apply(
-            Decision.Draft draft, ClusterImage image, List<? extends ClusterChange> changes, boolean uncleanByDefault) {
+            Decision.Builder builder,
+            ClusterImage image,
+            List<? extends ClusterChange> changes,
+            boolean uncleanByDefault) {
         if (changes.isEmpty()) {
             return image;
         }
-        changes.forEach(draft::change);
+        changes.forEach(builder::change);
         ClusterImage next = ClusterDelta.on(image, List.copyOf(changes)).apply(image);
-        return ReelectAll.reelect(draft, next, uncleanByDefault);
+        return ReelectAll.reelect(builder, next, uncleanByDefault);
     }
 }

@@ -35,18 +35,22 @@ public final class BrokerShutdown {
         }
         BrokerShuttingDown shuttingDown = new BrokerShuttingDown(brokerId);
         ClusterImage next = ClusterDelta.on(image, List.of(shuttingDown)).apply(image);
-        Decision.Draft draft = new Decision.Draft().change(shuttingDown);
+        Decision.Builder builder = new Decision.Builder().change(shuttingDown);
         List<TopicPartition> remaining = new ArrayList<>();
         for (TopicImage topic : image.topics().values()) {
             if (!image.deleting().contains(topic.name())) {
-                shutDown(draft, next, topic, brokerId, remaining);
+                shutDown(builder, next, topic, brokerId, remaining);
             }
         }
-        return draft.answer(Result.of(remaining));
+        return builder.answer(Result.of(remaining));
     }
 
     private static void shutDown(
-            Decision.Draft draft, ClusterImage image, TopicImage topic, int brokerId, List<TopicPartition> remaining) {
+            Decision.Builder builder,
+            ClusterImage image,
+            TopicImage topic,
+            int brokerId,
+            List<TopicPartition> remaining) {
         List<PartitionImage> changed = new ArrayList<>();
         for (PartitionImage partition : topic.partitions().values()) {
             if (partition.replicas().size() < 2) {
@@ -55,14 +59,14 @@ public final class BrokerShutdown {
             Optional<LeaderAndIsr> next = LeaderElection.controlledShutdown(
                     partition, brokerId, image.canLead(topic.name(), partition.partition()), image.controllerEpoch());
             if (next.isPresent()) {
-                draft.write(PartitionWrites.update(topic.name(), partition.partition(), next.get()));
+                builder.write(PartitionWrites.update(topic.name(), partition.partition(), next.get()));
                 changed.add(partition.with(next.get()));
             } else if (partition.isLedBy(brokerId)) {
                 remaining.add(new TopicPartition(topic.name(), partition.partition()));
             }
         }
         if (!changed.isEmpty()) {
-            draft.change(new PartitionsSet(topic.name(), changed, false));
+            builder.change(new PartitionsSet(topic.name(), changed, false));
         }
     }
 }

@@ -23,12 +23,12 @@ public final class ConfigChange {
         if (config.equals(Optional.ofNullable(image.configs().get(entity)))) {
             return Decision.none(true);
         }
-        Decision.Draft draft = new Decision.Draft()
+        Decision.Builder builder = new Decision.Builder()
                 .change(config.isPresent() ? new ConfigSet(entity, config.get()) : new ConfigRemoved(entity));
         Optional<Boolean> before = TopicConfig.uncleanLeaderElection(image.config(entity));
         if (!before.equals(TopicConfig.uncleanLeaderElection(config.orElse(Map.of())))) {
-            ReelectAll.reelect(draft, draft.appliedTo(image), uncleanByDefault);
+            ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
         }
-        return draft.answer(true);
+        return builder.answer(true);
     }
 }

@@ -29,13 +29,13 @@ public final class ControllerFailover {
             Map<Integer, BrokerRegistration> live,
             Map<ConfigEntity, Map<String, String>> configs,
             Collection<String> deleting) {
-        Decision.Draft draft = new Decision.Draft().change(elected);
+        Decision.Builder builder = new Decision.Builder().change(elected);
         live.values().stream()
                 .filter(broker -> !broker.lostWrites())
-                .forEach(broker -> draft.change(new BrokerAppeared(broker)));
-        configs.forEach((entity, config) -> draft.change(new ConfigSet(entity, config)));
-        deleting.forEach(name -> draft.change(new DeletionRequested(name)));
-        return draft.answer(true);
+                .forEach(broker -> builder.change(new BrokerAppeared(broker)));
+        configs.forEach((entity, config) -> builder.change(new ConfigSet(entity, config)));
+        deleting.forEach(name -> builder.change(new DeletionRequested(name)));
+        return builder.answer(true);
     }
 
     /**
@@ -44,8 +44,8 @@ public final class ControllerFailover {
      */
     public static Decision<Boolean> adoptTopics(
             ClusterImage image, List<StoredTopic> topics, RandomGenerator random, boolean uncleanByDefault) {
-        Decision.Draft draft = TopicAdoption.draft(image, topics, random);
-        ReelectAll.reelect(draft, draft.appliedTo(image), uncleanByDefault);
-        return draft.answer(true);
+        Decision.Builder builder = TopicAdoption.draft(image, topics, random);
+        ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
+        return builder.answer(true);
     }
 }

@@ -30,23 +30,23 @@ public record Decision<R>(List<StoreOp> ops, List<ClusterChange> changes, List<S
     }
 
     /** Collects a decision piece by piece. */
-    static final class Draft {
+    static final class Builder {
         private final List<StoreOp> ops = new ArrayList<>();
         private final List<ClusterChange> changes = new ArrayList<>();
         private final List<String> leftovers = new ArrayList<>();
 
-        Draft write(StoreOp op) {
+        Builder write(StoreOp op) {
             ops.add(op);
             return this;
         }
 
-        Draft change(ClusterChange change) {
+        Builder change(ClusterChange change) {
             changes.add(change);
             return this;
         }
 
         /** Deletes a node that other brokers or tools may delete as well. */
-        Draft discard(String path) {
+        Builder discard(String path) {
             leftovers.add(path);
             return this;
         }

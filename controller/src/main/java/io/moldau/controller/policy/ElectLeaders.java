@@ -21,7 +21,7 @@ public final class ElectLeaders {
     private final ClusterImage image;
     private final ElectionType type;
     private final Map<String, List<PartitionImage>> changed = new LinkedHashMap<>();
-    private final Decision.Draft draft = new Decision.Draft();
+    private final Decision.Builder builder = new Decision.Builder();
 
     private ElectLeaders(ClusterImage image, ElectionType type) {
         this.image = image;
@@ -36,8 +36,8 @@ public final class ElectLeaders {
         for (TopicPartition key : new LinkedHashSet<>(partitions)) {
             results.put(key, election.elect(key));
         }
-        election.changed.forEach((topic, changed) -> election.draft.change(new PartitionsSet(topic, changed, false)));
-        return election.draft.answer(results);
+        election.changed.forEach((topic, changed) -> election.builder.change(new PartitionsSet(topic, changed, false)));
+        return election.builder.answer(results);
     }
 
     private Result<Integer> elect(TopicPartition key) {
@@ -60,7 +60,7 @@ public final class ElectLeaders {
                             "broker " + partition.preferredLeader() + " is not alive and in sync")
                     : Result.rejected(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, "none of the replicas is alive");
         }
-        draft.write(PartitionWrites.update(key.topic(), key.partition(), next.get()));
+        builder.write(PartitionWrites.update(key.topic(), key.partition(), next.get()));
         changed.computeIfAbsent(key.topic(), name -> new ArrayList<>()).add(partition.with(next.get()));
         return Result.of(next.get().leader());
     }

@@ -27,7 +27,7 @@ public final class IsrChange {
     private final ClusterImage image;
     private final Set<TopicPartition> seen = new HashSet<>();
     private final Map<String, List<PartitionImage>> changed = new LinkedHashMap<>();
-    private final Decision.Draft draft = new Decision.Draft();
+    private final Decision.Builder builder = new Decision.Builder();
 
     private IsrChange(ClusterImage image) {
         this.image = image;
@@ -48,8 +48,8 @@ public final class IsrChange {
         IsrChange change = new IsrChange(image);
         List<IsrChangeResult> answers = new ArrayList<>(requests.size());
         requests.forEach(request -> answers.add(change.decide(request)));
-        change.changed.forEach((topic, partitions) -> change.draft.change(new IsrSet(topic, partitions)));
-        return change.draft.answer(Result.of(answers));
+        change.changed.forEach((topic, partitions) -> change.builder.change(new IsrSet(topic, partitions)));
+        return change.builder.answer(Result.of(answers));
     }
 
     /**
@@ -58,8 +58,8 @@ public final class IsrChange {
      */
     public static Decision<Boolean> adopt(
             ClusterImage image, List<StoredTopic> topics, Collection<String> notifications) {
-        Decision.Draft draft = new Decision.Draft();
-        notifications.forEach(draft::discard);
+        Decision.Builder builder = new Decision.Builder();
+        notifications.forEach(builder::discard);
         for (StoredTopic stored : topics) {
             List<PartitionImage> newer = new ArrayList<>();
             stored.leaderships().forEach((number, leadership) -> {
@@ -71,10 +71,10 @@ public final class IsrChange {
                 }
             });
             if (!newer.isEmpty()) {
-                draft.change(new IsrSet(stored.name(), newer));
+                builder.change(new IsrSet(stored.name(), newer));
             }
         }
-        return draft.answer(true);
+        return builder.answer(true);
     }
 
     private IsrChangeResult decide(IsrChangeRequest request) {
@@ -97,7 +97,7 @@ public final class IsrChange {
         }
         LeaderAndIsr next =
                 now.withIsr(request.isr(), LeaderRecoveryState.forId(request.recoveryState()), image.controllerEpoch());
-        draft.write(PartitionWrites.update(topic.name(), request.partition(), next));
+        builder.write(PartitionWrites.update(topic.name(), request.partition(), next));
         changed.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(partition.with(next));
         return new IsrChangeResult(ErrorCode.NONE, next);
     }

@@ -21,10 +21,10 @@ public final class OfflineReplicaChange {
      * @param notifications the nodes with the reports, which are deleted
      */
     public static Decision<Boolean> onLogDirFailures(Collection<Integer> brokers, Collection<String> notifications) {
-        Decision.Draft draft = new Decision.Draft();
-        notifications.forEach(draft::discard);
-        brokers.forEach(id -> draft.change(new LogDirFailed(id)));
-        return draft.answer(true);
+        Decision.Builder builder = new Decision.Builder();
+        notifications.forEach(builder::discard);
+        brokers.forEach(id -> builder.change(new LogDirFailed(id)));
+        return builder.answer(true);
     }
 
     /**
@@ -52,10 +52,10 @@ public final class OfflineReplicaChange {
         if (lost.isEmpty() && back.isEmpty()) {
             return Decision.none(lost);
         }
-        Decision.Draft draft = new Decision.Draft()
+        Decision.Builder builder = new Decision.Builder()
                 .change(new ReplicasReported(broker.id(), lost, false))
                 .change(new ReplicasReported(broker.id(), back, true));
-        ReelectAll.reelect(draft, draft.appliedTo(image), uncleanByDefault);
-        return draft.answer(lost);
+        ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
+        return builder.answer(lost);
     }
 }

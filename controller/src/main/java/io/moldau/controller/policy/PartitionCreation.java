@@ -22,7 +22,7 @@ public final class PartitionCreation {
 
     private final ClusterImage image;
     private final RandomGenerator random;
-    private final Decision.Draft draft = new Decision.Draft();
+    private final Decision.Builder builder = new Decision.Builder();
     private int partitionsLeft = TopicCreation.MAX_PARTITIONS_PER_REQUEST;
 
     private PartitionCreation(ClusterImage image, RandomGenerator random) {
@@ -42,7 +42,7 @@ public final class PartitionCreation {
         for (NewPartitions request : requests) {
             results.add(growth.grow(request));
         }
-        return validateOnly ? Decision.none(results) : growth.draft.answer(results);
+        return validateOnly ? Decision.none(results) : growth.builder.answer(results);
     }
 
     private Result<String> grow(NewPartitions request) {
@@ -66,13 +66,13 @@ public final class PartitionCreation {
             assignments.put(partition, Assignment.of(replicas));
             added.add(new PartitionImage(partition, Assignment.of(replicas), null));
         }
-        draft.write(StoreOp.set(
+        builder.write(StoreOp.set(
                         StorePaths.topic(topic.name()),
                         new TopicNode(topic.id(), assignments).encode(),
                         topic.znodeVersion()))
                 .change(new AssignmentStored(topic.name(), topic.znodeVersion() + 1))
                 .change(new PartitionsSet(topic.name(), added, true));
-        PartitionWrites.create(draft, image, topic.name(), added, Set.of());
+        PartitionWrites.create(builder, image, topic.name(), added, Set.of());
         partitionsLeft -= added.size();
         return Result.of(topic.name());
     }

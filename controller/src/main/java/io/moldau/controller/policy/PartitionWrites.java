@@ -25,7 +25,7 @@ final class PartitionWrites {
      *     between
      */
     static void create(
-            Decision.Draft draft,
+            Decision.Builder builder,
             ClusterImage image,
             String topic,
             Collection<PartitionImage> partitions,
@@ -36,16 +36,16 @@ final class PartitionWrites {
                     partition.replicas(), image::isLive, image::isActive, image.controllerEpoch());
             if (first.isPresent()) {
                 if (!existing.contains(partition.partition())) {
-                    draft.write(StoreOp.create(StorePaths.partition(topic, partition.partition()), StoreOp.NO_DATA));
+                    builder.write(StoreOp.create(StorePaths.partition(topic, partition.partition()), StoreOp.NO_DATA));
                 }
-                draft.write(StoreOp.create(
+                builder.write(StoreOp.create(
                         StorePaths.partitionState(topic, partition.partition()),
                         PartitionStateNode.encode(first.get())));
                 led.add(partition.with(first.get()));
             }
         }
         if (!led.isEmpty()) {
-            draft.change(new PartitionsSet(topic, led, true));
+            builder.change(new PartitionsSet(topic, led, true));
         }
     }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reassignment {
 
     private final ClusterImage image;
-    private final Decision.Draft draft = new Decision.Draft();
+    private final Decision.Builder builder = new Decision.Builder();
     private final Map<String, List<PartitionImage>> moved = new LinkedHashMap<>();
     private final List<ReplicasRemoved> removed = new ArrayList<>();
 
@@ -187,7 +187,7 @@ public final class Reassignment {
     private void storeLeaderships() {
         moved.forEach((topic, partitions) -> partitions.forEach(partition -> {
             if (partition.leadership() != null) {
-                draft.write(PartitionWrites.update(topic, partition.partition(), partition.leadership()));
+                builder.write(PartitionWrites.update(topic, partition.partition(), partition.leadership()));
             }
         }));
     }
@@ -197,7 +197,7 @@ public final class Reassignment {
             TopicImage before = Objects.requireNonNull(image.topic(name));
             TopicImage after = before.with(partitions);
             if (!after.assignments().equals(before.assignments())) {
-                draft.write(StoreOp.set(
+                builder.write(StoreOp.set(
                                 StorePaths.topic(name),
                                 new TopicNode(before.id(), after.assignments()).encode(),
                                 before.znodeVersion()))
@@ -207,8 +207,8 @@ public final class Reassignment {
     }
 
     private <R> Decision<R> decide(R answer) {
-        moved.forEach((topic, partitions) -> draft.change(new PartitionsSet(topic, partitions, false)));
-        removed.forEach(draft::change);
-        return draft.answer(answer);
+        moved.forEach((topic, partitions) -> builder.change(new PartitionsSet(topic, partitions, false)));
+        removed.forEach(builder::change);
+        return builder.answer(answer);
     }
 }

@@ -20,16 +20,16 @@ final class ReelectAll {
     private ReelectAll() {}
 
     /**
-     * Adds the elections to {@code draft} and returns the image after them.
+     * Adds the elections to {@code builder} and returns the image after them.
      *
      * @param uncleanByDefault whether the controller's properties allow unclean leader election; dynamic settings of
      *     the topic, the controller or all brokers take precedence
      */
-    static ClusterImage reelect(Decision.Draft draft, ClusterImage image, boolean uncleanByDefault) {
+    static ClusterImage reelect(Decision.Builder builder, ClusterImage image, boolean uncleanByDefault) {
         boolean uncleanForAll = unclean(image, ConfigEntity.defaultBroker(), uncleanByDefault);
         boolean uncleanHere = unclean(image, ConfigEntity.broker(image.controllerId()), uncleanForAll);
         return change(
-                draft,
+                builder,
                 image,
                 (topic, partition) -> LeaderElection.reelect(
                         partition,
@@ -49,8 +49,8 @@ final class ReelectAll {
      * @param withoutIsr receives the partitions of which it was the last in-sync replica
      */
     static ClusterImage removeFromIsrs(
-            Decision.Draft draft, ClusterImage image, int brokerId, List<TopicPartition> withoutIsr) {
-        return change(draft, image, (topic, partition) -> {
+            Decision.Builder builder, ClusterImage image, int brokerId, List<TopicPartition> withoutIsr) {
+        return change(builder, image, (topic, partition) -> {
             Optional<LeaderAndIsr> next = LeaderElection.removeFromIsr(
                     partition, brokerId, image.canServe(topic, partition.partition()), image.controllerEpoch());
             if (next.isPresent() && next.get().isr().isEmpty()) {
@@ -61,28 +61,28 @@ final class ReelectAll {
     }
 
     private static ClusterImage change(
-            Decision.Draft draft,
+            Decision.Builder builder,
             ClusterImage image,
             BiFunction<String, PartitionImage, Optional<LeaderAndIsr>> election) {
         List<PartitionsSet> changes = new ArrayList<>();
         for (TopicImage topic : image.topics().values()) {
             if (!image.deleting().contains(topic.name())) {
-                change(draft, topic, election).ifPresent(changes::add);
+                change(builder, topic, election).ifPresent(changes::add);
             }
         }
-        changes.forEach(draft::change);
+        changes.forEach(builder::change);
         return ClusterDelta.on(image, List.copyOf(changes)).apply(image);
     }
 
     private static Optional<PartitionsSet> change(
-            Decision.Draft draft,
+            Decision.Builder builder,
             TopicImage topic,
             BiFunction<String, PartitionImage, Optional<LeaderAndIsr>> election) {
         List<PartitionImage> changed = new ArrayList<>();
         for (PartitionImage partition : topic.partitions().values()) {
             Optional<LeaderAndIsr> next = election.apply(topic.name(), partition);
             if (next.isPresent()) {
-                draft.write(PartitionWrites.update(topic.name(), partition.partition(), next.get()));
+                builder.write(PartitionWrites.update(topic.name(), partition.partition(), next.get()));
                 changed.add(partition.with(next.get()));
             }
         }

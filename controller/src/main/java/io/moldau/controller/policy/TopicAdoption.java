@@ -25,37 +25,37 @@ public final class TopicAdoption {
         return draft(image, found, random).answer(true);
     }
 
-    static Decision.Draft draft(ClusterImage image, List<StoredTopic> found, RandomGenerator random) {
-        Decision.Draft draft = new Decision.Draft();
+    static Decision.Builder draft(ClusterImage image, List<StoredTopic> found, RandomGenerator random) {
+        Decision.Builder builder = new Decision.Builder();
         for (StoredTopic stored : found) {
             TopicImage known = image.topic(stored.name());
             if (known == null) {
-                TopicImage added = add(draft, stored, random);
+                TopicImage added = add(builder, stored, random);
                 if (!added.newPartitions().isEmpty() && !image.deleting().contains(stored.name())) {
                     if (stored.partitionNodes().isEmpty()) {
-                        draft.write(StoreOp.create(StorePaths.partitions(stored.name()), StoreOp.NO_DATA));
+                        builder.write(StoreOp.create(StorePaths.partitions(stored.name()), StoreOp.NO_DATA));
                     }
-                    elect(draft, image, added, stored);
+                    elect(builder, image, added, stored);
                 }
             } else if (!image.deleting().contains(stored.name()) && isSame(known, stored)) {
                 // The image may be newer than what was read, so only partitions without any leader are touched.
-                elect(draft, image, known, stored);
+                elect(builder, image, known, stored);
             }
         }
-        return draft;
+        return builder;
     }
 
     private static boolean isSame(TopicImage known, StoredTopic stored) {
         return stored.node().id() == null || known.id().equals(stored.node().id());
     }
 
-    private static TopicImage add(Decision.Draft draft, StoredTopic stored, RandomGenerator random) {
+    private static TopicImage add(Decision.Builder builder, StoredTopic stored, RandomGenerator random) {
         TopicNode node = stored.node();
         Uuid id = node.id();
         int version = stored.version();
         if (id == null) {
             id = TopicCreation.newTopicId(random);
-            draft.write(StoreOp.set(
+            builder.write(StoreOp.set(
                     StorePaths.topic(stored.name()), new TopicNode(id, node.assignments()).encode(), version));
             version++;
         }
@@ -68,13 +68,13 @@ public final class TopicAdoption {
             }
         });
         TopicImage topic = assigned.with(led);
-        draft.change(new TopicSet(topic));
+        builder.change(new TopicSet(topic));
         return topic;
     }
 
-    private static void elect(Decision.Draft draft, ClusterImage image, TopicImage topic, StoredTopic stored) {
+    private static void elect(Decision.Builder builder, ClusterImage image, TopicImage topic, StoredTopic stored) {
         PartitionWrites.create(
-                draft,
+                builder,
                 image,
                 topic.name(),
                 topic.newPartitions(),

@@ -32,7 +32,7 @@ public final class TopicCreation {
 
     private final ClusterImage image;
     private final RandomGenerator random;
-    private final Decision.Draft draft = new Decision.Draft();
+    private final Decision.Builder builder = new Decision.Builder();
     /** The existing topics by their name in metrics. */
     private final Map<String, String> names = new HashMap<>();
 
@@ -56,7 +56,7 @@ public final class TopicCreation {
         for (NewTopic topic : topics) {
             results.add(creation.create(topic));
         }
-        return validateOnly ? Decision.none(results) : creation.draft.answer(results);
+        return validateOnly ? Decision.none(results) : creation.builder.answer(results);
     }
 
     private Result<TopicImage> create(NewTopic topic) {
@@ -68,10 +68,11 @@ public final class TopicCreation {
         Uuid id = newTopicId(random);
         TopicImage created = TopicImage.assigned(topic.name(), id, 0, assignments);
         writeConfig(topic);
-        draft.write(StoreOp.create(StorePaths.topic(topic.name()), new TopicNode(id, assignments).encode()))
+        builder.write(StoreOp.create(StorePaths.topic(topic.name()), new TopicNode(id, assignments).encode()))
                 .change(new TopicSet(created))
                 .write(StoreOp.create(StorePaths.partitions(topic.name()), StoreOp.NO_DATA));
-        PartitionWrites.create(draft, image, topic.name(), created.partitions().values(), Set.of());
+        PartitionWrites.create(
+                builder, image, topic.name(), created.partitions().values(), Set.of());
         names.put(TopicNames.inMetrics(topic.name()), topic.name());
         partitionsLeft -= assignments.size();
         return Result.of(created);
@@ -176,7 +177,7 @@ public final class TopicCreation {
         }
         String path = StorePaths.config(entity);
         byte[] data = ConfigNode.encode(topic.configs());
-        draft.write(exists ? StoreOp.set(path, data, StoreOp.ANY_VERSION) : StoreOp.create(path, data))
+        builder.write(exists ? StoreOp.set(path, data, StoreOp.ANY_VERSION) : StoreOp.create(path, data))
                 .write(ConfigChangeNode.notification(entity))
                 .change(new ConfigSet(entity, topic.configs()));
     }

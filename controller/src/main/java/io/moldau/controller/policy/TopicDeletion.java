@@ -28,7 +28,7 @@ public final class TopicDeletion {
 
     /** Marks topics for deletion; a result holds the topic's name. A topic that is already marked is no error. */
     public static Decision<List<Result<String>>> request(ClusterImage image, List<TopicReference> topics) {
-        Decision.Draft draft = new Decision.Draft();
+        Decision.Builder builder = new Decision.Builder();
         List<Result<String>> results = new ArrayList<>(topics.size());
         Set<String> marked = new HashSet<>(image.deleting());
         for (TopicReference reference : topics) {
@@ -42,12 +42,12 @@ public final class TopicDeletion {
                 continue;
             }
             if (marked.add(name)) {
-                draft.write(StoreOp.create(StorePaths.deletion(name), StoreOp.NO_DATA))
+                builder.write(StoreOp.create(StorePaths.deletion(name), StoreOp.NO_DATA))
                         .change(new DeletionRequested(name));
             }
             results.add(Result.of(name));
         }
-        return draft.answer(results);
+        return builder.answer(results);
     }
 
     /**
@@ -58,23 +58,23 @@ public final class TopicDeletion {
      * @param listed the image when the marks were listed
      */
     public static Decision<Boolean> adopt(ClusterImage image, Collection<String> marks, ClusterImage listed) {
-        Decision.Draft draft = new Decision.Draft();
+        Decision.Builder builder = new Decision.Builder();
         boolean certain = true;
         for (String name : marks) {
             TopicImage marked = listed.topic(name);
             TopicImage now = image.topic(name);
             if (now == null) {
-                draft.discard(StorePaths.deletion(name));
+                builder.discard(StorePaths.deletion(name));
                 if (image.deleting().contains(name)) {
-                    draft.change(new TopicDeleted(name));
+                    builder.change(new TopicDeleted(name));
                 }
             } else if (marked == null || !marked.id().equals(now.id())) {
                 certain = false;
             } else if (!image.deleting().contains(name)) {
-                draft.change(new DeletionRequested(name));
+                builder.change(new DeletionRequested(name));
             }
         }
-        return draft.answer(certain);
+        return builder.answer(certain);
     }
 
     /** Whether every replica can be deleted now: none is on a dead broker or on a failed log directory. */
@@ -92,26 +92,26 @@ public final class TopicDeletion {
      * @param nodes every node of each topic, by the topic's name, children before their parents
      */
     public static Decision<Map<String, Boolean>> complete(ClusterImage image, Map<String, List<String>> nodes) {
-        Decision.Draft draft = new Decision.Draft();
+        Decision.Builder builder = new Decision.Builder();
         Map<String, Boolean> deleted = new TreeMap<>();
         nodes.forEach((name, paths) -> {
             TopicImage topic = image.topic(name);
             boolean possible = topic != null && image.deleting().contains(name) && isPossible(image, topic);
             deleted.put(name, possible);
             if (possible) {
-                deleteNodes(draft, name, paths);
-                draft.change(new TopicDeleted(name));
+                deleteNodes(builder, name, paths);
+                builder.change(new TopicDeleted(name));
             }
         });
-        return draft.answer(deleted);
+        return builder.answer(deleted);
     }
 
-    private static void deleteNodes(Decision.Draft draft, String topic, List<String> paths) {
+    private static void deleteNodes(Decision.Builder builder, String topic, List<String> paths) {
         ConfigEntity entity = ConfigEntity.topic(topic);
         for (String path : paths) {
-            draft.write(new StoreOp.Delete(path, StoreOp.ANY_VERSION));
+            builder.write(new StoreOp.Delete(path, StoreOp.ANY_VERSION));
             if (path.equals(StorePaths.config(entity))) {
-                draft.write(ConfigChangeNode.notification(entity));
+                builder.write(ConfigChangeNode.notification(entity));
             }
         }
     }

@@ -81,7 +81,7 @@ public final class UncleanRecovery {
             Collection<TopicPartition> partitions,
             Map<Integer, Map<TopicPartition, LogEnd>> logs,
             Predicate<TopicPartition> hasWaited) {
-        Decision.Draft draft = new Decision.Draft();
+        Decision.Builder builder = new Decision.Builder();
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
         Map<String, List<PartitionImage>> changed = new LinkedHashMap<>();
         for (TopicPartition key : partitions) {
@@ -92,13 +92,13 @@ public final class UncleanRecovery {
             if (partition != null && leader.isPresent()) {
                 LeaderAndIsr next =
                         Objects.requireNonNull(partition.leadership()).uncleanly(leader.get(), image.controllerEpoch());
-                draft.write(PartitionWrites.update(key.topic(), key.partition(), next));
+                builder.write(PartitionWrites.update(key.topic(), key.partition(), next));
                 changed.computeIfAbsent(key.topic(), topic -> new ArrayList<>()).add(partition.with(next));
                 leaders.put(key, leader.get());
             }
         }
-        changed.forEach((topic, elected) -> draft.change(new PartitionsSet(topic, elected, false)));
-        return draft.answer(leaders);
+        changed.forEach((topic, elected) -> builder.change(new PartitionsSet(topic, elected, false)));
+        return builder.answer(leaders);
     }
 
     /**

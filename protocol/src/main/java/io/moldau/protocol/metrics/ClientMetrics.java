@@ -50,7 +50,7 @@ public final class ClientMetrics implements AutoCloseable {
      * One MBean, to add attributes to; a new one on the first call.
      *
      * @param type without the kind of client: {@code metrics}, {@code topic-metrics}
-     * @param tags keys and values in turn, behind that of the client
+     * @param tags keys and values in turn, after that of the client
      */
     public Attributes of(String type, String... tags) {
         return named(BeanName.of(BeanName.of(domain() + ":type=" + kind + "-" + type, "client-id", clientId), tags));

@@ -35,21 +35,21 @@ public final class Distribution {
      */
     public void record(long value) {
         long counted = Math.min(Math.max(value, 0), LARGEST);
-        int place = FIRST_BUCKET + bucketOf(counted);
+        int index = FIRST_BUCKET + bucketOf(counted);
         AtomicLongArray current = table;
-        if (place >= current.length()) {
-            current = grow(current, place);
+        if (index >= current.length()) {
+            current = grow(current, index);
         }
-        current.setOpaque(place, current.getPlain(place) + 1);
+        current.setOpaque(index, current.getPlain(index) + 1);
         current.setOpaque(SUM, current.getPlain(SUM) + counted);
         if (counted > current.getPlain(MAX)) {
             current.setOpaque(MAX, counted);
         }
     }
 
-    private AtomicLongArray grow(AtomicLongArray current, int place) {
+    private AtomicLongArray grow(AtomicLongArray current, int index) {
         AtomicLongArray larger =
-                new AtomicLongArray(Math.min(FIRST_BUCKET + BUCKETS, Math.max(place + 1, current.length() * 2)));
+                new AtomicLongArray(Math.min(FIRST_BUCKET + BUCKETS, Math.max(index + 1, current.length() * 2)));
         for (int i = 0; i < current.length(); i++) {
             larger.setPlain(i, current.getPlain(i));
         }
@@ -57,7 +57,7 @@ public final class Distribution {
         return larger;
     }
 
-    /** Adds the count of each bucket to {@code counts}, which has {@link #BUCKETS} places. */
+    /** Adds the count of each bucket to {@code counts}, which has {@link #BUCKETS} elements. */
     public void addTo(long[] counts) {
         AtomicLongArray current = table;
         for (int i = FIRST_BUCKET; i < current.length(); i++) {

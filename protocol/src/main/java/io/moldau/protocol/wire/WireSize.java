@@ -62,12 +62,12 @@ public final class WireSize {
         return ofUnsignedVarint(tag) + ofUnsignedVarint(valueBytes) + valueBytes;
     }
 
-    /** A value of {@code length} bytes behind its compact length; −1 for null. */
+    /** A value of {@code length} bytes after its compact length; −1 for null. */
     public static int ofCompact(int length) {
         return ofUnsignedVarint(length + 1) + Math.max(0, length);
     }
 
-    /** A value of {@code length} bytes behind a length of four bytes; −1 for null. */
+    /** A value of {@code length} bytes after a length of four bytes; −1 for null. */
     public static int ofFixed(int length) {
         return Integer.BYTES + Math.max(0, length);
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dirty part of a log that could be cleaned now: whole segments behind the clean ones.
+ * The dirty part of a log that could be cleaned now: whole segments after the clean ones.
  *
  * @param startOffset where the dirty part begins, possibly within a segment
  * @param endOffset exclusive; the end of a segment

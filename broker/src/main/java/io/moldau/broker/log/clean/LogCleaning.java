@@ -98,7 +98,7 @@ public final class LogCleaning {
     /** Runs the first pass, from the segment that holds {@code offset} on. */
     private void scan(KeyOffsets keys, KeyScan scan, TransactionOutcomes outcomes, long offset) {
         int index = Math.max(0, segments.floor(offset));
-        // A segment begins at its first batch, which may be far behind the end of the segment before.
+        // A segment begins at its first batch, which may be far beyond the end of the segment before.
         Segment segment = offset < segments.get(index).endOffset() ? segments.get(index) : segments.after(index);
         if (segment == null || offset >= part.endOffset() || segment.baseOffset() >= part.endOffset()) {
             rewrite(keys, part.endOffset());
@@ -138,7 +138,7 @@ public final class LogCleaning {
         rewriteFrom(Long.MIN_VALUE, selection, endOffset);
     }
 
-    /** Runs the second pass on the next group of neighbours, then on those behind it. */
+    /** Runs the second pass on the next group of neighbours, then on those after it. */
     private void rewriteFrom(long offset, RecordSelection selection, long endOffset) {
         List<Segment> group = SegmentGroups.next(segments, offset, endOffset, config.segments());
         if (group.isEmpty()) {

@@ -56,7 +56,7 @@ final class TransactionOutcomes {
         beginUpTo(batch.lastOffset());
         withBatches.add(batch.producerId());
         AbortedTransaction open = aborting.get(batch.producerId());
-        // Retention may have deleted the marker: the batches behind its offset are of a later transaction.
+        // Retention may have deleted the marker: the batches after its offset are of a later transaction.
         return open != null && batch.lastOffset() < open.lastOffset();
     }
 

@@ -117,7 +117,7 @@ public final class LogDir {
     }
 
     /**
-     * Whether an earlier version used the directory that did not index aborted transactions. Its logs are read to find
+     * Whether the directory comes from a version that did not index aborted transactions. Its logs are read to find
      * them, and compaction starts from the beginning.
      */
     public boolean lacksTransactions() {

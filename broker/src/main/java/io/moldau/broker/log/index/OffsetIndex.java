@@ -50,7 +50,7 @@ public final class OffsetIndex extends IndexFile {
     }
 
     /**
-     * The exclusive end of the first indexed batch that starts at or behind {@code position}, or the largest number.
+     * The exclusive end of the first indexed batch that starts at or after {@code position}, or the largest number.
      */
     public long offsetBoundAt(long position) throws IOException {
         int low = 0;
@@ -82,7 +82,7 @@ public final class OffsetIndex extends IndexFile {
         added();
     }
 
-    /** Removes the entries of batches that start at or behind {@code position}. */
+    /** Removes the entries of batches that start at or after {@code position}. */
     public void truncateTo(int position) throws IOException {
         int keep = entries();
         while (keep > 0 && position(keep - 1) >= position) {

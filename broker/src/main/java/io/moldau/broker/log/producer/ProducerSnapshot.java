@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.zip.CRC32C;
 
 /**
- * The content of a {@code .snapshot} file in Kafka's format: version int16 = 1, CRC-32C of everything behind it, the
+ * The content of a {@code .snapshot} file in Kafka's format: version int16 = 1, CRC-32C of everything after it, the
  * number of lines, and in each line a producer's id, epoch, last sequence, last offset, offset delta, timestamp,
  * coordinator epoch and the first offset of its open transaction.
  *

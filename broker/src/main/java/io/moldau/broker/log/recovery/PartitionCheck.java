@@ -145,7 +145,7 @@ public final class PartitionCheck {
     /**
      * The end of the valid batches of a segment.
      *
-     * @param defect what is wrong behind them, or null
+     * @param defect what is wrong after them, or null
      */
     private record End(long position, long offset, @Nullable String defect) {}
 

@@ -32,7 +32,7 @@ public final class SegmentRecovery {
 
     /**
      * Reads the whole segment and rebuilds its indexes from the valid batches. The segment is active afterwards and
-     * ends behind them; the caller has to {@link Segment#cutAt cut} the rest.
+     * ends after them; the caller has to {@link Segment#cutAt cut} the rest.
      *
      * @param endOffset where the next segment begins; {@link Long#MAX_VALUE} for the last one
      * @param gapAtEndAllowed whether offsets may be missing before the last batch. Compaction leaves gaps, but a
@@ -67,7 +67,7 @@ public final class SegmentRecovery {
     }
 
     /**
-     * Adds the valid batches among the file's first bytes to the segment. Returns what is wrong behind them, or null.
+     * Adds the valid batches among the file's first bytes to the segment. Returns what is wrong after them, or null.
      */
     private @Nullable String addValid(
             Segment segment, int fileBytes, long endOffset, int indexIntervalBytes, Consumer<RecordBatch> visitor)
@@ -95,7 +95,7 @@ public final class SegmentRecovery {
     }
 
     /**
-     * Whether the bytes behind the cursor's last batch are the beginning of one, as a kill leaves them during a write.
+     * Whether the bytes after the cursor's last batch are the beginning of one, as a kill leaves them during a write.
      */
     boolean isRestTorn() throws IOException {
         return cursor.hasRest() && cursor.isRestTorn(checksum);

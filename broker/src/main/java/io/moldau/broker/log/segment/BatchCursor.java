@@ -106,7 +106,7 @@ public final class BatchCursor {
         return position;
     }
 
-    /** The position behind the current batch. */
+    /** The position after the current batch. */
     public long nextPosition() {
         return nextPosition;
     }
@@ -116,7 +116,7 @@ public final class BatchCursor {
         return (int) (nextPosition - position);
     }
 
-    /** Whether there are bytes behind the last whole batch: a torn write, or damage that looks like one. */
+    /** Whether there are bytes after the last whole batch: a torn write, or damage that looks like one. */
     public boolean hasRest() {
         return nextPosition < endPosition;
     }

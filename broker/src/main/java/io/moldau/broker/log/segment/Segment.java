@@ -28,7 +28,7 @@ public final class Segment {
     private final LazyFile file;
     private final SegmentAge age;
 
-    /** The end of the batches that were {@link #added}. What is behind it was left by a failed write. */
+    /** The end of the batches that were {@link #added}. What is after it was left by a failed write. */
     private int sizeInBytes;
 
     /** Exclusive. */
@@ -86,7 +86,7 @@ public final class Segment {
         return baseOffset;
     }
 
-    /** Exclusive. For a sealed segment this is where the next one begins, which may be far behind the last record. */
+    /** Exclusive. For a sealed segment this is where the next one begins, which may be far beyond the last record. */
     public long endOffset() {
         return endOffset;
     }
@@ -145,7 +145,7 @@ public final class Segment {
     }
 
     /**
-     * Writes whole batches behind the last one, in one call. Each counts only once it is {@link #added}. Reserves room
+     * Writes whole batches after the last one, in one call. Each counts only once it is {@link #added}. Reserves room
      * in the indexes first, so that a full disk fails before the log has grown.
      */
     public void write(ByteBuffer batches, int indexIntervalBytes) throws IOException {
@@ -153,7 +153,7 @@ public final class Segment {
         file().write(batches, sizeInBytes);
     }
 
-    /** Counts the next of the batches written, and indexes it if the last entry is far enough behind. */
+    /** Counts the next of the batches written, and indexes it if the last entry is far enough back. */
     public void added(RecordBatch header, long nowMs, int indexIntervalBytes) throws IOException {
         if (sizeInBytes == 0) {
             age.setFirstTimestamp(header.maxTimestamp());
@@ -235,7 +235,7 @@ public final class Segment {
         sizeInBytes = position;
     }
 
-    /** Reads end offset and timestamps from the batches behind the last index entry, and checks that they are whole. */
+    /** Reads end offset and timestamps from the batches after the last index entry, and checks that they are whole. */
     public void scanTail(BatchCursor cursor) throws IOException {
         indexes.readMaxTimestamp();
         int from = indexes.offsets().lastPosition();
@@ -299,7 +299,7 @@ public final class Segment {
         endOffset = nextBaseOffset;
     }
 
-    /** Makes the segment active again, after those behind it were removed. */
+    /** Makes the segment active again, after those after it were removed. */
     public void unseal() throws IOException {
         if (indexes.isSealed()) {
             indexes.unseal();

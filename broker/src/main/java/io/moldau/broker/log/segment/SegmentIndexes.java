@@ -12,7 +12,7 @@ final class SegmentIndexes {
     private final TimeIndex times;
     private boolean sealed;
 
-    /** Bytes behind the last indexed batch. */
+    /** Bytes after the last indexed batch. */
     private int bytesSinceEntry;
 
     private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
@@ -93,7 +93,7 @@ final class SegmentIndexes {
         }
     }
 
-    /** Continues behind the last entry. */
+    /** Continues after the last entry. */
     void resume(int bytesSinceLastEntry) {
         bytesSinceEntry = bytesSinceLastEntry;
     }
@@ -111,7 +111,7 @@ final class SegmentIndexes {
     }
 
     /**
-     * Called after the append of a batch at {@code position}, and indexes it if the last entry is far enough behind.
+     * Called after the append of a batch at {@code position}, and indexes it if the last entry is far enough back.
      */
     void added(RecordBatch header, int position, int intervalBytes) throws IOException {
         noteTimestamp(header);

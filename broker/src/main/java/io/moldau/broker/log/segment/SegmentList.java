@@ -54,12 +54,12 @@ public final class SegmentList {
         return low;
     }
 
-    /** The segment behind the one at {@code index}, or null. */
+    /** The segment after the one at {@code index}, or null. */
     public @Nullable Segment after(int index) {
         return index + 1 < segments.size() ? segments.get(index + 1) : null;
     }
 
-    /** Whether the list has these segments, one right behind the other, and none of them is active. */
+    /** Whether the list has these segments, consecutively, and none of them is active. */
     public boolean hasSealed(List<Segment> row) {
         int at = segments.indexOf(row.get(0));
         int end = at + row.size();

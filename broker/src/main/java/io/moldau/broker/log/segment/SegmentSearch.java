@@ -65,7 +65,7 @@ final class SegmentSearch {
     }
 
     /**
-     * Checks a batch that begins behind the requested offset. Compaction leaves such gaps, but so does a damaged base
+     * Checks a batch that begins after the requested offset. Compaction leaves such gaps, but so does a damaged base
      * offset, which no checksum covers: only the next batch shows the difference.
      */
     private void checkReached(DiskFile file, BatchCursor cursor, long offset) throws IOException {

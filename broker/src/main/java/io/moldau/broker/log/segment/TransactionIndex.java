@@ -97,7 +97,7 @@ public final class TransactionIndex {
         complete = true;
     }
 
-    /** Adds a transaction whose marker is behind those of all others. */
+    /** Adds a transaction whose marker is after those of all others. */
     public void append(AbortedTransaction transaction) throws IOException {
         ByteBuffer entry = ByteBuffer.allocate(ENTRY_BYTES)
                 .putShort(VERSION)
@@ -189,7 +189,7 @@ public final class TransactionIndex {
         }
         var entry = new AbortedTransaction(
                 window.getLong(at + 2), window.getLong(at + 10), window.getLong(at + 18), window.getLong(at + 26));
-        // A marker is behind at least one record, so zeros are no entry.
+        // A marker is after at least one record, so zeros are no entry.
         return entry.firstOffset() >= 0 && entry.firstOffset() < entry.lastOffset() ? entry : null;
     }
 

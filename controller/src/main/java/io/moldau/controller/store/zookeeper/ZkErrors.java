@@ -9,7 +9,7 @@ final class ZkErrors {
 
     private ZkErrors() {}
 
-    /** The error behind a result code other than OK. */
+    /** The error for a result code other than OK. */
     static StoreError of(int resultCode) {
         Code code = Code.get(resultCode);
         if (code == null) {
