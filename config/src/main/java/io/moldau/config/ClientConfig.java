@@ -33,11 +33,21 @@ public record ClientConfig(
      */
     public static ClientConfig of(Map<String, String> properties) {
         Review review = new Review();
-        review.values(KeyTable.admin(), properties);
-        review.throwIfRefused();
-        ClientConfig config = of(Settings.of(KeyTable.admin(), properties), review);
+        ClientConfig config = of(settingsOf(properties), review);
         review.throwIfRefused();
         return config;
+    }
+
+    /**
+     * Validates each property by itself, and requires none: for connections to servers other than brokers.
+     *
+     * @throws ConfigException with every invalid value
+     */
+    public static Settings settingsOf(Map<String, String> properties) {
+        Review review = new Review();
+        review.values(KeyTable.admin(), properties);
+        review.throwIfRefused();
+        return Settings.of(KeyTable.admin(), properties);
     }
 
     static ClientConfig of(Settings settings, Review review) {

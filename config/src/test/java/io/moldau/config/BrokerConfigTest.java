@@ -95,7 +95,6 @@ class BrokerConfigTest {
                         "retention.ms is a key of topics and has no effect on a broker: log.retention.ms is the default"
                                 + " of all topics",
                         "sasl.jaas.config: no config provider has a value for ${vault:a:b}",
-                        "sasl.jaas.config is accepted, but has no effect in Moldau yet",
                         "ssl.protocol is accepted, but has no effect in Moldau yet",
                         "super.users has no effect without authorizer.class.name");
         assertThat(config.settings().entries())

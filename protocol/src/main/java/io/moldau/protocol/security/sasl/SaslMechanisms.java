@@ -124,22 +124,24 @@ public final class SaslMechanisms {
                 .toList();
     }
 
-    @SuppressWarnings("UnusedVariable")
     private static ServerMechanism server(
             String name, Settings settings, Jaas jaas, ScramCredentials credentials, Clock clock) {
         refusePlugIn(settings, "sasl.server.callback.handler.class");
         PLUG_IN_KEYS.forEach(key -> refusePlugIn(settings, key));
         return switch (name) {
             case PlainClient.NAME -> new PlainServer(jaas);
+            case OAuthClient.NAME -> new OAuthServer(new JwtValidator(settings, jaas, clock));
+            case GssapiClient.NAME -> new GssapiServer(settings, jaas);
             default -> new ScramServer(scram(name), credentials, SaslMechanisms::nonce, SALT_SECRET);
         };
     }
 
-    @SuppressWarnings("UnusedVariable")
     private static ClientMechanism client(String name, Settings settings, Jaas jaas, Clock clock) {
         PLUG_IN_KEYS.forEach(key -> refusePlugIn(settings, key));
         return switch (name) {
             case PlainClient.NAME -> new PlainClient(jaas);
+            case OAuthClient.NAME -> new OAuthClient(settings, jaas, clock);
+            case GssapiClient.NAME -> new GssapiClient(settings, jaas, clock);
             default -> new ScramClient(scram(name), jaas, SaslMechanisms::nonce);
         };
     }

@@ -12,11 +12,15 @@ final class SaslText {
 
     private SaslText() {}
 
-    /** Decodes strictly, so that different bytes never give the same name or password. */
-    static String decode(byte[] message, int maxBytes) throws AuthenticationException {
+    static void checkLength(byte[] message, int maxBytes) throws AuthenticationException {
         if (message.length > maxBytes) {
             throw failure("the message is longer than " + maxBytes + " bytes");
         }
+    }
+
+    /** Decodes strictly, so that different bytes never give the same name or password. */
+    static String decode(byte[] message, int maxBytes) throws AuthenticationException {
+        checkLength(message, maxBytes);
         try {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(message)).toString();
         } catch (CharacterCodingException e) {
