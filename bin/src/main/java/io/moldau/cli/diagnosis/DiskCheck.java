@@ -25,7 +25,7 @@ enum DiskCheck implements Check {
                             freePercent < 1 ? BROKEN : DEGRADED,
                             where(directory) + ": " + freePercent + " % of the disk are free, "
                                     + gigabytes(directory.usableBytes()),
-                            "a broker whose disk is full stops to accept records",
+                            "a broker whose disk is full stops accepting records",
                             "free other files, or keep less: moldau config set retention.ms=86400000 --topic "
                                     + largest(directory));
                 }
@@ -42,7 +42,7 @@ enum DiskCheck implements Check {
                             DEGRADED,
                             where(directory) + ": at the rate of the last day the disk is full in " + hours
                                     + " hours, before retention deletes enough",
-                            "a broker whose disk is full stops to accept records",
+                            "a broker whose disk is full stops accepting records",
                             "add disks or brokers, or keep less: moldau config set retention.ms=86400000 --topic "
                                     + largest(directory));
                 }
@@ -95,7 +95,7 @@ enum DiskCheck implements Check {
     }
 
     /**
-     * When the logs will have used what is free, at their current rates; a very large number if retention keeps them
+     * The hours until the logs fill the disk at their current rates; a very large number if retention keeps them
      * smaller. Compacted logs do not count: their size depends on the number of keys.
      */
     private static long hoursUntilFull(LogDirDescription directory, Facts facts) {

@@ -174,7 +174,7 @@ enum EndpointCheck implements Check {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
-    /** A wildcard address fails in one way or another, which is no finding of its own. */
+    /** A wildcard address fails in one way or another, which is not a finding of its own. */
     private static boolean hasFailed(BrokerDescription broker, Facts facts, Reason reason) {
         return facts.probes().get(broker.id()) instanceof Failed failed
                 && failed.reason() == reason

@@ -93,7 +93,8 @@ enum ZooKeeperCheck implements Check {
         @Override
         void examine(ZooKeeperFacts zooKeeper, Facts facts, Findings findings) {
             zooKeeper.registrations().forEach((broker, registration) -> {
-                // A broker may register again with the time of its start, which is no sign of a clock that is behind.
+                // A broker may register again with the time of its start, which is not a sign of a clock that is
+                // behind.
                 if (registration.aheadMs() > MAX_SKEW_MS) {
                     findings.add(
                             DEGRADED,

@@ -165,8 +165,8 @@ final class Checkpointer {
     }
 
     /**
-     * A failed write is no failure of the log directory: a disk that is too full for a checkpoint may still have room
-     * for records.
+     * A failed write is not a failure of the log directory: a disk that is too full for a checkpoint may still have
+     * room for records.
      */
     private static boolean isWritten(Disk disk, String directory, CheckpointHeader header, LatestRecords latest) {
         try {

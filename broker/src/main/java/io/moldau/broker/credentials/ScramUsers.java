@@ -46,7 +46,7 @@ public final class ScramUsers {
         this.onStored = onStored;
     }
 
-    /** Throws an {@link ApiException} unless a new credential may have so many iterations. */
+    /** Throws an {@link ApiException} unless a new credential may have this many iterations. */
     public static void checkIterations(int iterations) {
         if (iterations < ScramMechanism.MIN_ITERATIONS || iterations > ScramMechanism.MAX_ITERATIONS) {
             throw new ApiException(

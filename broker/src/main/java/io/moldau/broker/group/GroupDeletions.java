@@ -48,7 +48,7 @@ final class GroupDeletions {
         LOG.info("{}: deletes group {}", context.partition(), LogSafe.safe(id));
         delete(tombstones(id), error -> reply.accept(GroupErrors.ofStoring(error)));
         if (group != null && !context.stored().contains(id)) {
-            // A pending member is no member yet; it will join a new group.
+            // A pending member is not a member yet; it will join a new group.
             groups.delete(group);
         }
     }

@@ -206,8 +206,8 @@ final class LogDurability {
     }
 
     /**
-     * Called after a truncation. The checkpoint of the high watermark follows at once: a start after a kill would take
-     * a log that ends below it for one that has lost records.
+     * Called after a truncation. The checkpoint of the high watermark follows at once: a restart after a kill would
+     * take a log that ends below it for one that has lost records.
      *
      * @return whether that lowers a checkpoint
      */
@@ -235,7 +235,7 @@ final class LogDurability {
     }
 
     /**
-     * Starts to make a truncation durable. A follower appends nothing before that is done: otherwise a start after a
+     * Starts to make a truncation durable. A follower appends nothing before that is done: otherwise a restart after a
      * crash of the machine could find the truncated records again, with records of later epochs after them. It could
      * also trust, below the old recovery point, records that were never forced, and the cleaner could take them for
      * clean.

@@ -9,7 +9,7 @@ import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
-import io.moldau.broker.log.recovery.Cut;
+import io.moldau.broker.log.recovery.CorruptTail;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.recovery.StaleFiles;
 import io.moldau.broker.log.segment.BatchCursor;
@@ -170,7 +170,7 @@ public final class LogLoader {
             Segment segment = segments.get(i);
             Segment next = segments.after(i);
             if (recovery.isUnsafe(segment, next == null, clean, recoveryPoint)) {
-                Cut cut = recovery.recover(
+                CorruptTail cut = recovery.recover(
                         segment,
                         next == null ? Long.MAX_VALUE : next.baseOffset(),
                         next != null || mayHaveGaps,

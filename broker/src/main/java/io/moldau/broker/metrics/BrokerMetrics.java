@@ -37,7 +37,7 @@ public final class BrokerMetrics {
 
     /**
      * Computes rates, and adds and removes the metrics of topics, partitions and other brokers. To be called at
-     * intervals by one thread that is no loop.
+     * intervals by one thread that is not a loop.
      */
     public void tick() {
         topics.update();

@@ -205,13 +205,13 @@ final class ActiveController implements Publisher.Listener {
     }
 
     @Override
-    public void onAnswer(BrokerRegistration broker, LeaderAndIsrResponse response) {
-        offlineReplicas.onAnswer(broker, response);
+    public void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
+        offlineReplicas.onReplicaResponse(broker, response);
     }
 
     @Override
-    public void onAnswer(BrokerRegistration broker, StopReplicaResponse response) {
-        offlineReplicas.onAnswer(broker, response);
+    public void onReplicaResponse(BrokerRegistration broker, StopReplicaResponse response) {
+        offlineReplicas.onReplicaResponse(broker, response);
     }
 
     /** The settings of {@code entity} changed. Until the controller is ready it has a view of all of them. */

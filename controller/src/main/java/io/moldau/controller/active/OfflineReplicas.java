@@ -68,7 +68,7 @@ final class OfflineReplicas {
     /**
      * Evaluates the answer to LeaderAndIsr: a replica without a storage error is online, whatever other error it has.
      */
-    void onAnswer(BrokerRegistration broker, LeaderAndIsrResponse response) {
+    void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
         ClusterImage image = decisions.image();
         List<TopicPartition> failed = new ArrayList<>(0);
         List<TopicPartition> working = new ArrayList<>(0);
@@ -86,7 +86,7 @@ final class OfflineReplicas {
     }
 
     /** Evaluates the answer to StopReplica with deletion. */
-    void onAnswer(BrokerRegistration broker, StopReplicaResponse response) {
+    void onReplicaResponse(BrokerRegistration broker, StopReplicaResponse response) {
         report(
                 broker,
                 response.partitionErrors().stream()

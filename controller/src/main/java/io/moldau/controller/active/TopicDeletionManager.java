@@ -130,14 +130,14 @@ final class TopicDeletionManager {
                     image,
                     broker,
                     topic,
-                    reads.lifetime().bind(deleted -> onAnswer(topic.name(), attempt, broker.id(), deleted)));
+                    reads.lifetime().bind(deleted -> onReplicaResponse(topic.name(), attempt, broker.id(), deleted)));
         }
         if (brokers.isEmpty()) {
             deleteNodes(topic.name(), attempt);
         }
     }
 
-    private void onAnswer(String name, Attempt attempt, int brokerId, boolean deleted) {
+    private void onReplicaResponse(String name, Attempt attempt, int brokerId, boolean deleted) {
         if (attempts.get(name) != attempt) {
             return;
         }

@@ -49,7 +49,7 @@ final class PartitionWrites {
         }
     }
 
-    /** Replaces the leader and ISR, provided that {@code next} follows directly upon what is stored. */
+    /** Replaces the leader and ISR, provided that {@code next} has the partition epoch after the stored one. */
     static StoreOp update(String topic, int partition, LeaderAndIsr next) {
         return StoreOp.set(
                 StorePaths.partitionState(topic, partition),

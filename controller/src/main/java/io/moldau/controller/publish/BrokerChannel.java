@@ -39,9 +39,9 @@ public interface BrokerChannel {
     void send(int brokerId, ApiMessage request, Consumer<ApiMessage> onResponse);
 
     /**
-     * Tries whether a broker accepts connections.
+     * Checks whether a broker accepts connections.
      *
-     * @param reached receives the outcome once, and never before this method returns
+     * @param onResult receives the outcome once, and never before this method returns
      */
-    void probe(BrokerRegistration broker, Consumer<ProbeResult> reached);
+    void probe(BrokerRegistration broker, Consumer<ProbeResult> onResult);
 }

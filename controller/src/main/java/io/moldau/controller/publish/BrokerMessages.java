@@ -37,7 +37,7 @@ final class BrokerMessages {
     private final ClusterImage image;
     private final String brokerListener;
 
-    /** @param brokerListener the listener through which brokers reach each other */
+    /** @param brokerListener the inter-broker listener */
     BrokerMessages(ClusterImage image, String brokerListener) {
         this.image = image;
         this.brokerListener = brokerListener;

@@ -86,10 +86,10 @@ public final class NetworkChannel implements BrokerChannel {
     }
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> onResult) {
         Optional<Endpoint> endpoint = endpoint(broker);
         if (endpoint.isEmpty()) {
-            dialer.loop().execute(() -> reached.accept(ProbeResult.SILENT));
+            dialer.loop().execute(() -> onResult.accept(ProbeResult.SILENT));
             return;
         }
         dialer.transport()
@@ -99,17 +99,17 @@ public final class NetworkChannel implements BrokerChannel {
                         dialer.options().dialTimeoutMs(),
                         dialer.loop(),
                         dialer.options().connection(),
-                        new Probe(reached));
+                        new Probe(onResult));
     }
 
     /** Opens a connection and closes it again. */
     private static final class Probe implements ConnectionHandler {
 
-        private final Consumer<ProbeResult> reached;
+        private final Consumer<ProbeResult> onResult;
         private boolean accepted;
 
-        Probe(Consumer<ProbeResult> reached) {
-            this.reached = reached;
+        Probe(Consumer<ProbeResult> onResult) {
+            this.onResult = onResult;
         }
 
         @Override
@@ -126,9 +126,9 @@ public final class NetworkChannel implements BrokerChannel {
         @Override
         public void onClosed(@Nullable Throwable cause) {
             if (accepted) {
-                reached.accept(ProbeResult.ACCEPTED);
+                onResult.accept(ProbeResult.ACCEPTED);
             } else {
-                reached.accept(cause instanceof ConnectionRefusedException ? ProbeResult.REFUSED : ProbeResult.SILENT);
+                onResult.accept(cause instanceof ConnectionRefusedException ? ProbeResult.REFUSED : ProbeResult.SILENT);
             }
         }
     }

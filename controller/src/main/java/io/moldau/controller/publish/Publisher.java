@@ -27,10 +27,10 @@ public final class Publisher {
         public void onRefused(BrokerRegistration broker) {}
 
         @Override
-        public void onAnswer(BrokerRegistration broker, LeaderAndIsrResponse response) {}
+        public void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {}
 
         @Override
-        public void onAnswer(BrokerRegistration broker, StopReplicaResponse response) {}
+        public void onReplicaResponse(BrokerRegistration broker, StopReplicaResponse response) {}
     };
 
     private final BrokerChannel channel;
@@ -44,13 +44,13 @@ public final class Publisher {
         void onRefused(BrokerRegistration broker);
 
         /** A broker answered LeaderAndIsr, possibly with errors for single replicas. */
-        void onAnswer(BrokerRegistration broker, LeaderAndIsrResponse response);
+        void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response);
 
         /** A broker answered StopReplica with deletion, possibly with errors for single replicas. */
-        void onAnswer(BrokerRegistration broker, StopReplicaResponse response);
+        void onReplicaResponse(BrokerRegistration broker, StopReplicaResponse response);
     }
 
-    /** @param brokerListener the listener through which brokers reach each other */
+    /** @param brokerListener the inter-broker listener */
     public Publisher(BrokerChannel channel, String brokerListener) {
         this.channel = channel;
         this.brokerListener = brokerListener;
@@ -75,9 +75,9 @@ public final class Publisher {
         channel.connect(List.of(), listener::onRefused);
     }
 
-    /** Tries whether a broker accepts connections, without a request. */
-    public void probe(BrokerRegistration broker, Consumer<BrokerChannel.ProbeResult> reached) {
-        channel.probe(broker, reached);
+    /** Checks whether a broker accepts connections, without a request. */
+    public void probe(BrokerRegistration broker, Consumer<BrokerChannel.ProbeResult> onResult) {
+        channel.probe(broker, onResult);
     }
 
     /**
@@ -91,7 +91,7 @@ public final class Publisher {
         channel.send(broker.id(), messages.deleteReplicas(broker, topic, false), response -> {});
         channel.send(broker.id(), messages.deleteReplicas(broker, topic, true), response -> {
             StopReplicaResponse stopped = (StopReplicaResponse) response;
-            listener.onAnswer(broker, stopped);
+            listener.onReplicaResponse(broker, stopped);
             done.accept(stopped.errorCode() == ErrorCode.NONE.code()
                     && stopped.partitionErrors().stream()
                             .allMatch(error -> error.errorCode() == ErrorCode.NONE.code()));
@@ -119,7 +119,7 @@ public final class Publisher {
         short error = ErrorCode.NONE.code();
         if (response instanceof LeaderAndIsrResponse leaderAndIsr) {
             error = leaderAndIsr.errorCode();
-            listener.onAnswer(broker, leaderAndIsr);
+            listener.onReplicaResponse(broker, leaderAndIsr);
         } else if (response instanceof UpdateMetadataResponse updateMetadata) {
             error = updateMetadata.errorCode();
         }

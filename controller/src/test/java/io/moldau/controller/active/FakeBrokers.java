@@ -107,8 +107,9 @@ final class FakeBrokers implements BrokerChannel {
     }
 
     @Override
-    public void probe(BrokerRegistration broker, Consumer<ProbeResult> reached) {
-        loop.execute(() -> reached.accept(refusing.contains(broker.id()) ? ProbeResult.REFUSED : ProbeResult.ACCEPTED));
+    public void probe(BrokerRegistration broker, Consumer<ProbeResult> onResult) {
+        loop.execute(
+                () -> onResult.accept(refusing.contains(broker.id()) ? ProbeResult.REFUSED : ProbeResult.ACCEPTED));
     }
 
     @Override

@@ -192,12 +192,12 @@ class NetworkChannelTest {
 
     @Test
     void aProbeReportsWhetherConnectionsAreAccepted() {
-        List<ProbeResult> reached = new ArrayList<>();
-        loop.call(() -> channel.probe(registration(1), reached::add));
+        List<ProbeResult> onResult = new ArrayList<>();
+        loop.call(() -> channel.probe(registration(1), onResult::add));
         scheduler.runReady();
         transport.unplug(broker.port());
-        loop.call(() -> channel.probe(registration(1), reached::add));
+        loop.call(() -> channel.probe(registration(1), onResult::add));
         scheduler.runReady();
-        assertThat(reached).containsExactly(ProbeResult.ACCEPTED, ProbeResult.REFUSED);
+        assertThat(onResult).containsExactly(ProbeResult.ACCEPTED, ProbeResult.REFUSED);
     }
 }

@@ -2,7 +2,8 @@ package io.moldau.protocol.api;
 
 /**
  * A request failed with an error for its sender. Code below the handlers throws it, and the dispatcher converts it to
- * an {@link ErrorCode} in the response; clients throw it to their callers. It is no defect, so it has no stack trace.
+ * an {@link ErrorCode} in the response; clients throw it to their callers. It is not a defect, so it has no stack
+ * trace.
  */
 public final class ApiException extends RuntimeException {
 

@@ -18,7 +18,7 @@ public record ConsumerGroupMetadata(
 
     private static final int NO_GENERATION = -1;
 
-    /** A consumer that is no member of the group. */
+    /** A consumer that is not a member of the group. */
     public static ConsumerGroupMetadata ofGroup(String groupId) {
         return new ConsumerGroupMetadata(groupId, NO_GENERATION, "", null);
     }

@@ -27,7 +27,7 @@ final class RecordSelection {
     /**
      * @param keys of the dirty part, up to {@code endOffset}
      * @param records stays the caller's
-     * @param lastBatches of each producer: they are kept even without records, as a start reads the producer's epoch
+     * @param lastBatches of each producer: they are kept even without records, as a restart reads the producer's epoch
      *     and last sequence number from them
      * @param deleteRetentionMs how long tombstones stay
      */

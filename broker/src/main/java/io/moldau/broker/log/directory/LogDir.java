@@ -233,7 +233,7 @@ public final class LogDir {
     }
 
     /**
-     * Writes the checkpoints that a truncation lowers. Until they are on disk, a start after a crash would trust
+     * Writes the checkpoints that a truncation lowers. Until they are on disk, a restart after a crash would trust
      * records that were appended in place of the truncated ones. Blocks: not for loops.
      */
     public void writeLowered() throws IOException {

@@ -3,7 +3,7 @@ package io.moldau.broker.log.producer;
 import io.moldau.protocol.record.RecordBatch;
 
 /**
- * The last batch of a producer, which compaction has to keep: a start reads the producer's epoch and last sequence
+ * The last batch of a producer, which compaction has to keep: a restart reads the producer's epoch and last sequence
  * number from it.
  *
  * @param lastOffset of the last batch with records, or −1 if only markers are known

@@ -23,10 +23,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every file of a partition, changes none, and says what a broker would do about each damage. It applies the
- * rules of a start, and goes further: it also reads what a start trusts.
+ * Reads every file of a partition, changes none, and says what a broker would do about each defect. It applies the
+ * rules of log recovery, also to the files that recovery skips.
  *
- * <p>A broker may use the directory meanwhile: what it has not finished writing is no damage. Blocks. For one thread at
+ * <p>A broker may use the directory meanwhile: an unfinished write does not count as damage. Blocks. For one thread at
  * a time.
  */
 public final class PartitionCheck {
@@ -42,10 +42,10 @@ public final class PartitionCheck {
     private final List<Damage> found = new ArrayList<>();
     private long bytes;
 
-    /** @param lastRun how the last run on the directory ended, or that one is going on: {@link LastShutdown#KILLED} */
-    public PartitionCheck(LogDir dir, LastShutdown lastRun) {
+    /** @param lastShutdown how the last run on the directory ended; {@link LastShutdown#KILLED} while a broker runs */
+    public PartitionCheck(LogDir dir, LastShutdown lastShutdown) {
         this.dir = dir;
-        this.clean = lastRun == LastShutdown.CLEAN;
+        this.clean = lastShutdown == LastShutdown.CLEAN;
     }
 
     /** The bytes of records read so far. */
@@ -84,13 +84,13 @@ public final class PartitionCheck {
     }
 
     /** The reading of a small file, which fails if the file is damaged. */
-    private interface Reading {
+    private interface FileRead {
         void run() throws IOException, MalformedFileException, CorruptSnapshotException;
     }
 
-    private void checkWhole(String path, String consequence, Reading reading) throws IOException {
+    private void checkWhole(String path, String consequence, FileRead read) throws IOException {
         try {
-            reading.run();
+            read.run();
         } catch (MalformedFileException | CorruptSnapshotException e) {
             String reason = String.valueOf(e.getMessage());
             found.add(new Damage(
@@ -111,12 +111,12 @@ public final class PartitionCheck {
                 End end = walk(segment, next, next != null || compacted, indexes);
                 bytes += end.position();
                 if (end.defect() != null) {
-                    int behind = bases.tailSet(base, false).size();
+                    int laterSegments = bases.tailSet(base, false).size();
                     found.add(new Damage(
                             segment.logPath(),
                             end.position(),
                             end.defect() + " (offset " + end.offset() + ")",
-                            isRead ? cut(segment.sizeInBytes() - end.position(), behind) : kept(end.offset())));
+                            isRead ? cut(segment.sizeInBytes() - end.position(), laterSegments) : kept(end.offset())));
                 } else if (end.position() > 0) {
                     indexes.end(end.offset());
                     String consequence = isRead || !segment.indexesPlausible() ? REBUILT : MISLEADING;
@@ -180,9 +180,9 @@ public final class PartitionCheck {
         return new End(cursor.nextPosition(), offset, cursor.hasRest() && !unfinished ? SegmentRecovery.CUT_OFF : null);
     }
 
-    private static String cut(long lostBytes, int segmentsBehind) {
+    private static String cut(long lostBytes, int laterSegments) {
         return "a broker cuts the log here at its next start, by " + lostBytes + " bytes"
-                + (segmentsBehind == 0 ? "" : " and " + segmentsBehind + " later segments")
+                + (laterSegments == 0 ? "" : " and " + laterSegments + " later segments")
                 + ", and copies what is missing from the leader; without another replica it is lost";
     }
 

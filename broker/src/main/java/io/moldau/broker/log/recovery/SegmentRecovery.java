@@ -42,7 +42,7 @@ public final class SegmentRecovery {
      * @return what has to be cut, or null if everything is valid
      * @throws io.moldau.broker.log.segment.OldFormatException if the rest is not damage, but records of an old format
      */
-    public @Nullable Cut recover(
+    public @Nullable CorruptTail recover(
             Segment segment,
             long endOffset,
             boolean gapAtEndAllowed,
@@ -63,7 +63,7 @@ public final class SegmentRecovery {
         segment.start(cursor, kept, fileBytes);
         cursor.refuseOldFormat();
         boolean torn = reason.equals(CUT_OFF) && cursor.isRestTorn(checksum);
-        return new Cut(segment.logPath(), kept, fileBytes - kept, segment.endOffset(), reason, torn);
+        return new CorruptTail(segment.logPath(), kept, fileBytes - kept, segment.endOffset(), reason, torn);
     }
 
     /**
@@ -102,7 +102,7 @@ public final class SegmentRecovery {
     }
 
     /**
-     * Whether a start has to read this segment as a whole: its end may not be on disk.
+     * Whether a restart has to read this segment as a whole: its end may not be on disk.
      *
      * @param last whether it is the last one of its log
      * @param clean whether the last run ended with a clean stop

@@ -13,8 +13,8 @@ import java.util.List;
  * A segment that the cleaner writes beside those that it replaces. The suffix of its files shows its stage:
  *
  * <ol>
- *   <li>{@code .cleaned}: incomplete. A start deletes it.
- *   <li>{@code .swap}, from {@link #commit} on: complete and durable. A start replaces every segment by it that its
+ *   <li>{@code .cleaned}: incomplete. A restart deletes it.
+ *   <li>{@code .swap}, from {@link #commit} on: complete and durable. A restart replaces every segment by it that its
  *       offsets cover.
  *   <li>no suffix, from {@link #putInPlace} on: a segment like others.
  * </ol>

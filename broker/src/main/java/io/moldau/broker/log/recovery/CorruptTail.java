@@ -9,7 +9,7 @@ package io.moldau.broker.log.recovery;
  * @param reason what is wrong at the position, in words
  * @param tornWrite whether only an unfinished write is lost, which was never acknowledged
  */
-public record Cut(String file, int position, int bytes, long endOffset, String reason, boolean tornWrite) {
+public record CorruptTail(String file, int position, int bytes, long endOffset, String reason, boolean tornWrite) {
 
     @Override
     public String toString() {
