@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The class paths of the programs under test. The build writes them to files; see the module's pom. */
@@ -19,6 +20,11 @@ public final class ClassPaths {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Moldau together with this module's test classes: for programs on its clients. */
+    public static String moldauWithTests() {
+        return moldau() + File.pathSeparator + testClasses();
     }
 
     /** Apache Kafka 3.9.2, with its tools, Connect, Streams and the ZooKeeper it ships. */
@@ -41,6 +47,18 @@ public final class ClassPaths {
     /** kafka-clients of one version together with this module's test classes, and nothing else. */
     public static String kafkaClients(String version) {
         return oracle("clients-" + version) + File.pathSeparator + testClasses();
+    }
+
+    /** Jackson and jose4j, which an application adds to kafka-clients to get tokens from an OAuth endpoint. */
+    public static String oauthLibraries() {
+        try (Stream<Path> jars = Files.list(oracleDirectory("kafka-3.9.2"))) {
+            return jars.map(Path::toString)
+                    .filter(jar -> jar.matches(".*/(jackson-(core|databind|annotations)|jose4j)-[^/]*"))
+                    .sorted()
+                    .collect(Collectors.joining(File.pathSeparator));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** A program of {@code system-tests/oracle} that Java runs from its source, on the class path of {@link #kafka}. */

@@ -1,15 +1,11 @@
 package io.moldau.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Several hosts on this machine, each a network namespace of its own on one bridge, with the tests at the bridge
@@ -37,7 +33,7 @@ public final class HostNetwork implements AutoCloseable {
             run("ip", "netns", "add", "moldau-probe");
             run("ip", "netns", "del", "moldau-probe");
             return true;
-        } catch (IllegalStateException | UncheckedIOException e) {
+        } catch (IllegalStateException e) {
             return false;
         }
     }
@@ -114,36 +110,19 @@ public final class HostNetwork implements AutoCloseable {
     @Override
     public void close() {
         // The interfaces on this side first: a namespace exists until its last process has ended.
-        for (String line : output("ip", "-br", "link").split("\n", -1)) {
+        for (String line : run("ip", "-br", "link").split("\n", -1)) {
             if (line.startsWith(NAMESPACE) || line.startsWith(BRIDGE)) {
                 run("ip", "link", "del", line.split("[@ ]", -1)[0]);
             }
         }
-        for (String line : output("ip", "netns", "list").split("\n", -1)) {
+        for (String line : run("ip", "netns", "list").split("\n", -1)) {
             if (line.startsWith(NAMESPACE)) {
                 run("ip", "netns", "del", line.split(" ", -1)[0]);
             }
         }
     }
 
-    private static void run(String... command) {
-        output(command);
-    }
-
-    private static String output(String... command) {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            if (!process.waitFor(10, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IllegalStateException(String.join(" ", command) + ": " + output);
-            }
-            return output;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+    private static String run(String... command) {
+        return NativeCommand.output(Map.of(), command);
     }
 }

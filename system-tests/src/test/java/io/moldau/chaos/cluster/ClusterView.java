@@ -28,8 +28,13 @@ final class ClusterView implements AutoCloseable {
 
     /** A view with all present brokers of the cluster as bootstrap addresses. */
     ClusterView(String test, Cluster cluster) {
+        this(test, cluster.admin());
+    }
+
+    /** A view through an admin client, which it closes. */
+    ClusterView(String test, Admin admin) {
         this.test = test;
-        this.admin = cluster.admin();
+        this.admin = admin;
     }
 
     Admin admin() {

@@ -5,6 +5,7 @@ import io.moldau.chaos.history.Read;
 import io.moldau.chaos.history.Value;
 import io.moldau.process.Limits;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -34,7 +35,7 @@ public final class Reader {
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
         this.history = history;
-        this.settings = Map.of(
+        this.settings = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 bootstrap,
                 "auto.offset.reset",
@@ -48,7 +49,13 @@ public final class Reader {
                 "reconnect.backoff.ms",
                 20,
                 "reconnect.backoff.max.ms",
-                100);
+                100));
+    }
+
+    /** Adds settings of the consumer. Call before it reads. */
+    public Reader with(Map<String, Object> more) {
+        settings.putAll(more);
+        return this;
     }
 
     /** Reads on a thread of its own until {@link #finish}, also while brokers fail. */

@@ -9,6 +9,7 @@ import io.moldau.chaos.history.Write.Outcome;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 
@@ -20,23 +21,45 @@ public final class Traffic {
     private final String topic;
     private final int partitions;
     private final long seed;
+    private final Map<String, Object> settings;
     private final History history = new History();
     private final Writer writer;
     private final Reader reader;
 
-    private Traffic(String topic, int partitions, String bootstrap, int recordsPerSecond, long seed) {
+    private Traffic(
+            String topic,
+            int partitions,
+            String bootstrap,
+            Map<String, Object> settings,
+            int recordsPerSecond,
+            long seed) {
+        this.settings = settings;
         this.topic = topic;
         this.partitions = partitions;
         this.seed = seed;
         this.writer = new Writer(1, bootstrap, topic, partitions, "all", history, seed)
+                .with(settings)
                 .atMost(recordsPerSecond)
                 .start();
-        this.reader = new Reader(1, bootstrap, topic, partitions, history).start();
+        this.reader = new Reader(1, bootstrap, topic, partitions, history)
+                .with(settings)
+                .start();
     }
 
     /** Starts a producer and a consumer on an existing topic, with {@code bootstrap} as their only address. */
     public static Traffic on(String topic, int partitions, String bootstrap, int recordsPerSecond, long seed) {
-        return new Traffic(topic, partitions, bootstrap, recordsPerSecond, seed);
+        return new Traffic(topic, partitions, bootstrap, Map.of(), recordsPerSecond, seed);
+    }
+
+    /** The same with more settings for both clients, such as their credentials. */
+    public static Traffic on(
+            String topic,
+            int partitions,
+            String bootstrap,
+            Map<String, Object> settings,
+            int recordsPerSecond,
+            long seed) {
+        return new Traffic(topic, partitions, bootstrap, settings, recordsPerSecond, seed);
     }
 
     /** Waits until the producer has more acknowledgements and the consumer has read more records. */
@@ -103,7 +126,7 @@ public final class Traffic {
     public String finish(String bootstrap) throws InterruptedException {
         writer.finish();
         reader.finish();
-        new Reader(2, bootstrap, topic, partitions, history).readToEnd();
+        new Reader(2, bootstrap, topic, partitions, history).with(settings).readToEnd();
         assertThat(new Checker(history, 2).check()).as("seed " + seed).isEmpty();
         return "%s: %d writes, %d of them not acknowledged, %d reads, no anomaly"
                 .formatted(

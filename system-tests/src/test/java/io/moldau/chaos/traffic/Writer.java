@@ -73,6 +73,12 @@ public final class Writer {
         return this;
     }
 
+    /** Adds settings of the producer. Call before {@link #start}. */
+    public Writer with(Map<String, Object> more) {
+        settings.putAll(more);
+        return this;
+    }
+
     public Writer start() {
         thread.start();
         return this;

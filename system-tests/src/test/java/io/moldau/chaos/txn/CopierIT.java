@@ -9,6 +9,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
+import io.moldau.process.NativeCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class CopierIT {
         fill();
         starts.add(() -> start("3.9.2"));
         starts.add(() -> start("4.3.1"));
-        if (hasLibrdkafka()) {
+        if (NativeCommand.succeeds("/usr/bin/python3", "-c", "import confluent_kafka")) {
             starts.add(() -> startProcess(
                     List.of(LIBRDKAFKA_COPIER.toString(), "librdkafka", cluster.bootstrap(), "copiers", SOURCE, COPY)));
         }
@@ -167,20 +168,10 @@ class CopierIT {
                 List.of(Copier.class.getName(), version, cluster.bootstrap(), "copiers", SOURCE, COPY));
     }
 
-    private static boolean hasLibrdkafka() throws IOException, InterruptedException {
-        return new ProcessBuilder("/usr/bin/python3", "-c", "import confluent_kafka")
-                        .start()
-                        .waitFor()
-                == 0;
-    }
-
     private AutoCloseable startProcess(List<String> command) {
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                            directory.resolve("librdkafka.out").toFile()))
-                    .start();
+            Process process =
+                    NativeCommand.start(Map.of(), directory.resolve("librdkafka.out"), command.toArray(String[]::new));
             return () -> process.destroyForcibly().waitFor();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
