@@ -309,7 +309,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         });
     }
 
-    /** A client that goes away, or sends something else than HTTP, is not a defect. */
+    /** A client that goes away, or sends something other than HTTP, is not a defect. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("closing a connection", cause);

@@ -91,7 +91,7 @@ final class Accumulator {
     }
 
     /**
-     * Fails all records. Batches in flight keep their places, as their responses decide about the next sequence
+     * Fails all records. Batches in flight keep their places, as their responses decide on the next sequence
      * numbers.
      */
     void abandon(ProduceException cause) {

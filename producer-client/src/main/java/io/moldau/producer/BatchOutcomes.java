@@ -61,7 +61,7 @@ final class BatchOutcomes {
     }
 
     /** The leader has responded. */
-    void answered(PartitionQueue queue, ProducerBatch batch, Cluster.Answer answer) {
+    void answered(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
         ErrorCode error = answer.error();
         switch (error) {
             case NONE -> delivered(queue, batch, answer.baseOffset(), answer.logAppendTimeMs());
@@ -78,7 +78,7 @@ final class BatchOutcomes {
     }
 
     /** There will be no response, because of acks=0. */
-    void unanswered(PartitionQueue queue, ProducerBatch batch) {
+    void sentWithoutAcks(PartitionQueue queue, ProducerBatch batch) {
         delivered(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
     }
 
@@ -117,7 +117,7 @@ final class BatchOutcomes {
      * last batches it wrote. If all earlier batches have results, the leader has lost batches that it had acknowledged,
      * and a new producer epoch begins.
      */
-    private void outOfSequence(PartitionQueue queue, ProducerBatch batch, Cluster.Answer answer) {
+    private void outOfSequence(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
         boolean wasBroken = queue.sequences().isBroken();
         boolean isLost = !wasBroken && !queue.hasUnansweredBefore(batch);
         // Only the coordinator gives a transactional producer a new epoch, after the transaction.
@@ -136,7 +136,7 @@ final class BatchOutcomes {
      * The leader refuses the batch because of its size. An earlier attempt may be in the log: the limit can change in
      * between.
      */
-    private void tooLarge(PartitionQueue queue, ProducerBatch batch, Cluster.Answer answer) {
+    private void tooLarge(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
         if (batch.hasSequence() && batch.statusBeforeAttempt() == WriteStatus.UNCERTAIN) {
             String what = batch + " is too large now, and an earlier attempt may have stored it";
             failBatch(queue, batch, new ProduceException(Reason.TIMED_OUT, what, answer.error(), null));
@@ -152,7 +152,7 @@ final class BatchOutcomes {
         queue.replace(batch, pieces);
     }
 
-    private void failed(PartitionQueue queue, ProducerBatch batch, Cluster.Answer answer) {
+    private void failed(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
         if (!answer.error().isRetriable()) {
             failBatch(queue, batch, refusal(batch, answer));
             return;
@@ -183,7 +183,7 @@ final class BatchOutcomes {
         return error == ErrorCode.NOT_ENOUGH_REPLICAS || error == ErrorCode.CORRUPT_MESSAGE;
     }
 
-    private static ProduceException refusal(ProducerBatch batch, Cluster.Answer answer) {
+    private static ProduceException refusal(ProducerBatch batch, Cluster.PartitionResponse answer) {
         String words = answer.message() == null ? answer.error().message() : answer.message();
         return ProduceException.refused(answer.error(), batch + ": " + answer.error() + ": " + words);
     }

@@ -82,13 +82,13 @@ final class ClientCluster implements Cluster {
     }
 
     @Override
-    public void produce(int leader, List<Part> parts, Consumer<Outcome> done) {
+    public void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done) {
         ProduceRequest request = messages.request(parts);
         boolean joins = joinsTransaction.getAsBoolean();
         RpcCallback<ProduceResponse> callback = new RpcCallback<>() {
             @Override
             public void onResponse(ProduceResponse response, int version) {
-                done.accept(new Answered(messages.answers(response)));
+                done.accept(new Responded(messages.answers(response)));
             }
 
             @Override
@@ -96,12 +96,12 @@ final class ClientCluster implements Cluster {
                 if (joins && failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION) {
                     client.features().withdraw();
                 }
-                done.accept(failure.retriable() ? new Lost(failure.toString()) : new Impossible(failure.toString()));
+                done.accept(failure.retriable() ? new Lost(failure.toString()) : new Unsendable(failure.toString()));
             }
 
             @Override
             public void onSent() {
-                done.accept(new Unanswered());
+                done.accept(new SentWithoutAcks());
             }
         };
         Call<ProduceResponse> call = Call.of(

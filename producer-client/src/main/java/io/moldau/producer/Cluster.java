@@ -31,7 +31,7 @@ interface Cluster {
     void onMetadata(Runnable listener);
 
     /** Sends batches, at most one for each partition, to their leader. */
-    void produce(int leader, List<Part> parts, Consumer<Outcome> done);
+    void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done);
 
     /** Requests a new producer id from any broker (KIP-98). */
     void initProducerId(Consumer<IdOutcome> done);
@@ -40,22 +40,22 @@ interface Cluster {
     void close();
 
     /** One partition's part of a request; the bytes must not change until the outcome is known. */
-    record Part(TopicPartition partition, ByteBuffer batch) {}
+    record PartitionData(TopicPartition partition, ByteBuffer batch) {}
 
     /** The outcome of a produce request. */
     sealed interface Outcome {}
 
     /** The leader has responded, for each partition in the request. */
-    record Answered(List<Answer> answers) implements Outcome {}
+    record Responded(List<PartitionResponse> answers) implements Outcome {}
 
     /** The request was sent with acks=0, so there is no response. */
-    record Unanswered() implements Outcome {}
+    record SentWithoutAcks() implements Outcome {}
 
     /** There was no response: the leader may or may not have written the batches. */
     record Lost(String why) implements Outcome {}
 
     /** The request cannot be built, and a retry would not help: nothing was sent. */
-    record Impossible(String why) implements Outcome {}
+    record Unsendable(String why) implements Outcome {}
 
     /**
      * The leader's response for one batch.
@@ -64,7 +64,7 @@ interface Cluster {
      * @param logAppendTimeMs -1 if the records keep their own timestamps
      * @param message the broker's error message, if it sent one
      */
-    record Answer(
+    record PartitionResponse(
             TopicPartition partition,
             ErrorCode error,
             long baseOffset,

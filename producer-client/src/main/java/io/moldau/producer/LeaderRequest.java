@@ -11,7 +11,7 @@ final class LeaderRequest {
     record Sent(PartitionQueue queue, ProducerBatch batch) {}
 
     private final int leader;
-    private final List<Cluster.Part> parts = new ArrayList<>();
+    private final List<Cluster.PartitionData> parts = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
     private int bytes;
 
@@ -23,7 +23,7 @@ final class LeaderRequest {
         return leader;
     }
 
-    List<Cluster.Part> parts() {
+    List<Cluster.PartitionData> parts() {
         return parts;
     }
 
@@ -41,7 +41,7 @@ final class LeaderRequest {
     }
 
     void add(PartitionQueue queue, ProducerBatch batch, ByteBuffer encoded) {
-        parts.add(new Cluster.Part(queue.partition(), encoded));
+        parts.add(new Cluster.PartitionData(queue.partition(), encoded));
         sent.add(new Sent(queue, batch));
         bytes += encoded.remaining();
     }

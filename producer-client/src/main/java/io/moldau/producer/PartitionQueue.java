@@ -162,7 +162,7 @@ final class PartitionQueue {
     }
 
     /** Whether another batch waits behind this one, which then gets no more records. */
-    boolean hasFollower(ProducerBatch batch) {
+    boolean hasBatchAfter(ProducerBatch batch) {
         return waiting.lastKey() > batch.firstRecord();
     }
 

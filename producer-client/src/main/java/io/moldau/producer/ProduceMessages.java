@@ -1,8 +1,8 @@
 package io.moldau.producer;
 
 import io.moldau.config.ProducerConfig;
-import io.moldau.producer.Cluster.Answer;
-import io.moldau.producer.Cluster.Part;
+import io.moldau.producer.Cluster.PartitionData;
+import io.moldau.producer.Cluster.PartitionResponse;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ProduceRequest;
@@ -41,9 +41,9 @@ record ProduceMessages(@Nullable String transactionalId, short acks, int timeout
     }
 
     /** The batches by topic. Their bytes are not copied, and need no release because they are on the heap. */
-    ProduceRequest request(List<Part> parts) {
+    ProduceRequest request(List<PartitionData> parts) {
         Map<String, List<PartitionProduceData>> topics = new LinkedHashMap<>();
-        for (Part part : parts) {
+        for (PartitionData part : parts) {
             topics.computeIfAbsent(part.partition().topic(), topic -> new ArrayList<>())
                     .add(PartitionProduceData.builder()
                             .index(part.partition().partition())
@@ -61,11 +61,11 @@ record ProduceMessages(@Nullable String transactionalId, short acks, int timeout
                 .build();
     }
 
-    List<Answer> answers(ProduceResponse response) {
-        List<Answer> answers = new ArrayList<>();
+    List<PartitionResponse> answers(ProduceResponse response) {
+        List<PartitionResponse> answers = new ArrayList<>();
         for (TopicProduceResponse topic : response.responses()) {
             for (PartitionProduceResponse partition : topic.partitionResponses()) {
-                answers.add(new Answer(
+                answers.add(new PartitionResponse(
                         new TopicPartition(topic.name(), partition.index()),
                         ErrorCode.of(partition.errorCode()),
                         partition.baseOffset(),

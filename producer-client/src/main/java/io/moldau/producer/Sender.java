@@ -1,8 +1,8 @@
 package io.moldau.producer;
 
 import io.moldau.config.ProducerConfig;
-import io.moldau.producer.Cluster.Answer;
 import io.moldau.producer.Cluster.Outcome;
+import io.moldau.producer.Cluster.PartitionResponse;
 import io.moldau.producer.ProduceException.Reason;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -47,7 +47,7 @@ final class Sender implements Transactions.Records {
     /**
      * @param cluster closed with this sender
      * @param coordinator of the producer's transactions; null without a transactional id
-     * @param random from now on only for the loop
+     * @param random used on the loop only; the caller must not use it afterwards
      * @param backoffMs the delay before a retry, by the number of failures in a row
      */
     Sender(
@@ -229,7 +229,7 @@ final class Sender implements Transactions.Records {
         if (batch.attempts() > 0) {
             return batch.retryAtMs();
         }
-        boolean now = batch.isClosed() || queue.hasFollower(batch) || flushes > 0 || budget.isContended();
+        boolean now = batch.isClosed() || queue.hasBatchAfter(batch) || flushes > 0 || budget.isContended();
         return now ? batch.createdAtMs() : batch.createdAtMs() + config.lingerMs();
     }
 
@@ -250,18 +250,18 @@ final class Sender implements Transactions.Records {
     }
 
     private void onOutcome(LeaderRequest request, Outcome outcome) {
-        Map<TopicPartition, Answer> answers = new HashMap<>();
-        if (outcome instanceof Cluster.Answered answered) {
+        Map<TopicPartition, PartitionResponse> answers = new HashMap<>();
+        if (outcome instanceof Cluster.Responded answered) {
             answered.answers().forEach(answer -> answers.put(answer.partition(), answer));
         }
         for (LeaderRequest.Sent sent : request.sent()) {
-            Answer answer = answers.get(sent.queue().partition());
+            PartitionResponse answer = answers.get(sent.queue().partition());
             if (answer != null) {
                 outcomes.answered(sent.queue(), sent.batch(), answer);
-            } else if (outcome instanceof Cluster.Unanswered) {
-                outcomes.unanswered(sent.queue(), sent.batch());
-            } else if (outcome instanceof Cluster.Impossible impossible) {
-                outcomes.failBatch(sent.queue(), sent.batch(), ProduceException.of(Reason.REFUSED, impossible.why()));
+            } else if (outcome instanceof Cluster.SentWithoutAcks) {
+                outcomes.sentWithoutAcks(sent.queue(), sent.batch());
+            } else if (outcome instanceof Cluster.Unsendable unsendable) {
+                outcomes.failBatch(sent.queue(), sent.batch(), ProduceException.of(Reason.REFUSED, unsendable.why()));
             } else {
                 String why = outcome instanceof Cluster.Lost lost ? lost.why() : "the response leaves it out";
                 outcomes.lost(sent.queue(), sent.batch(), why);
@@ -276,7 +276,7 @@ final class Sender implements Transactions.Records {
                 outcomes.failBatch(queue, queue.firstWaiting(), timedOut(queue.firstWaiting()));
             }
             for (ProducerBatch batch : queue.inFlight()) {
-                // The batch keeps its place until the response arrives, which decides about the next sequence numbers.
+                // The batch keeps its place until the response arrives, which decides on the next sequence numbers.
                 if (deadlineMs(batch) <= nowMs && !batch.isDone()) {
                     metrics.failed(batch);
                     batch.fail(timedOut(batch));

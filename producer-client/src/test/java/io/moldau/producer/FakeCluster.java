@@ -48,9 +48,9 @@ final class FakeCluster implements Cluster {
     private final Map<TopicPartition, Integer> leaders = new HashMap<>();
     private final Set<String> refreshing = new HashSet<>();
     private final Map<String, ErrorCode> refusals = new HashMap<>();
-    final List<List<Part>> requests = new ArrayList<>();
+    final List<List<PartitionData>> requests = new ArrayList<>();
     final List<Integer> inFlightSeen = new ArrayList<>();
-    Function<Part, Fate> onProduce = part -> new Serve();
+    Function<PartitionData, Fate> onProduce = part -> new Serve();
     Function<Integer, IdOutcome> onInitProducerId = attempt -> new Assigned(1_000 + attempt, (short) 0);
     int maxBatchBytes = 1 << 20;
     boolean acksNothing;
@@ -119,24 +119,24 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
-    public void produce(int leader, List<Part> parts, Consumer<Outcome> done) {
+    public void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done) {
         requests.add(parts);
         inFlightSeen.add(++inFlight);
         // Copies the bytes at the time of sending, because the sender may change its buffers later.
-        List<Part> copies = new ArrayList<>();
-        for (Part part : parts) {
+        List<PartitionData> copies = new ArrayList<>();
+        for (PartitionData part : parts) {
             byte[] bytes = new byte[part.batch().remaining()];
             part.batch().get(part.batch().position(), bytes);
-            copies.add(new Part(part.partition(), ByteBuffer.wrap(bytes)));
+            copies.add(new PartitionData(part.partition(), ByteBuffer.wrap(bytes)));
         }
         loop.schedule(LATENCY_MS, () -> arrive(copies, done));
     }
 
-    private void arrive(List<Part> parts, Consumer<Outcome> done) {
-        List<Answer> answers = new ArrayList<>();
+    private void arrive(List<PartitionData> parts, Consumer<Outcome> done) {
+        List<PartitionResponse> answers = new ArrayList<>();
         boolean lost = false;
         long delayMs = LATENCY_MS;
-        for (Part part : parts) {
+        for (PartitionData part : parts) {
             Fate fate = onProduce.apply(part);
             lost |= fate instanceof LoseRequest || fate instanceof LoseAnswer;
             delayMs += fate instanceof Delay delay ? delay.ms() : 0;
@@ -154,9 +154,9 @@ final class FakeCluster implements Cluster {
                     error = answer.error();
                 }
             }
-            answers.add(new Answer(part.partition(), error, baseOffset, -1, null));
+            answers.add(new PartitionResponse(part.partition(), error, baseOffset, -1, null));
         }
-        Outcome outcome = lost ? new Lost("cut") : acksNothing ? new Unanswered() : new Answered(answers);
+        Outcome outcome = lost ? new Lost("cut") : acksNothing ? new SentWithoutAcks() : new Responded(answers);
         loop.schedule(delayMs, () -> {
             inFlight--;
             done.accept(outcome);

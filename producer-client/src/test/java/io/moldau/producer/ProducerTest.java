@@ -466,7 +466,7 @@ class ProducerTest {
     }
 
     private static RecordBatch lastSent(Harness harness) {
-        List<Cluster.Part> last = harness.cluster.requests.get(harness.cluster.requests.size() - 1);
+        List<Cluster.PartitionData> last = harness.cluster.requests.get(harness.cluster.requests.size() - 1);
         return new RecordBatch().wrap(last.get(0).batch(), 0);
     }
 }

@@ -89,7 +89,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
     private @Nullable Long logDirsThrottle;
 
     @Mixin
-    private Proposal proposal = new Proposal();
+    private GenerateOptions proposal = new GenerateOptions();
 
     /** A command that writes to {@code console}. */
     public KafkaReassignPartitions(Console console, AdminFactory admins) {

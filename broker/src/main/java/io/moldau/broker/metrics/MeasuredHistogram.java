@@ -4,7 +4,7 @@ import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.UniformReservoir;
 
-/** A histogram of values that their owners measure. */
+/** A histogram that shows values recorded by the loops. */
 final class MeasuredHistogram extends Histogram implements MetricTable.Ticking {
 
     private final RecentValues values;

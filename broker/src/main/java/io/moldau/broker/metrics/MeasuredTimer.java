@@ -3,7 +3,7 @@ package io.moldau.broker.metrics;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 
-/** A timer of events whose owners measure them: their rate and their duration. */
+/** A timer that shows events recorded by the loops: their rate and their duration. */
 final class MeasuredTimer extends Timer implements MetricTable.Ticking {
 
     private final CountedMeter rate;

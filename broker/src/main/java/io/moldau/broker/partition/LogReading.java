@@ -44,20 +44,20 @@ final class LogReading {
     }
 
     /** All records of the log for a follower, unless the replication quota holds them back. */
-    static ReadResult records(Log log, ReadRequest request, boolean mayRest, Throttle throttle) {
+    static ReadResult records(Log log, ReadRequest request, boolean mayBeFinal, Throttle throttle) {
         return throttle == Throttle.HELD_BACK
                 ? ReadResult.heldBack(log.highWatermark(), log.logStartOffset())
-                : records(log, request, log.endOffset(), mayRest).under(throttle);
+                : records(log, request, log.endOffset(), mayBeFinal).withThrottle(throttle);
     }
 
     /**
      * Records from the requested offset on.
      *
      * @param end exclusive: the reader sees no record from there on
-     * @param mayRest whether a result without records is {@linkplain ReadResult#isFinal final}
+     * @param mayBeFinal whether a result without records is {@linkplain ReadResult#isFinal final}
      */
-    static ReadResult records(Log log, ReadRequest request, long end, boolean mayRest) {
-        if (mayRest && request.offset() >= end) {
+    static ReadResult records(Log log, ReadRequest request, long end, boolean mayBeFinal) {
+        if (mayBeFinal && request.offset() >= end) {
             return ReadResult.nothingNew(log.highWatermark(), log.logStartOffset());
         }
         return ReadResult.records(

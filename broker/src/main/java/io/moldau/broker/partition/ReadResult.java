@@ -130,7 +130,7 @@ public record ReadResult(
     }
 
     /** This result with another throttle. */
-    ReadResult under(Throttle limit) {
+    ReadResult withThrottle(Throttle limit) {
         return limit == throttle
                 ? this
                 : new ReadResult(

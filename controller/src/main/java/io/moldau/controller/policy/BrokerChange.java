@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides about brokers that registered or whose registration ended. A broker with a new registration was gone in
+ * Decides on brokers that registered or whose registration ended. A broker with a new registration was gone in
  * between, however briefly, so the decision removes the old registration before it adds the new one.
  */
 public final class BrokerChange {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides about a broker that asks for a controlled shutdown: other replicas lead, and the broker leaves the ISR,
+ * Decides on a broker that asks for a controlled shutdown: other replicas lead, and the broker leaves the ISR,
  * before it stops. A partition without another replica stays as it is.
  */
 public final class BrokerShutdown {

@@ -8,7 +8,7 @@ import io.moldau.controller.cluster.ConfigEntity;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides about changed settings. Some of them allow or forbid unclean leader election. */
+/** Decides on changed settings. Some of them allow or forbid unclean leader election. */
 public final class ConfigChange {
 
     private ConfigChange() {}

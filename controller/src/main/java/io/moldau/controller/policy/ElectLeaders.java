@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides about an election that an operator requests, or the controller itself because leaders are spread unevenly.
+ * Decides on an election that an operator requests, or the controller itself because leaders are spread unevenly.
  */
 public final class ElectLeaders {
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides about the ISR that leaders propose. The order of checks is Kafka's, because a leader acts upon the first
+ * Decides on the ISR that leaders propose. The order of checks is Kafka's, because a leader acts upon the first
  * error. A leader can repeat a request without harm after its answer was lost.
  */
 public final class IsrChange {

@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/** Decides about the replicas of live brokers whose log directory failed. */
+/** Decides on the replicas of live brokers whose log directory failed. */
 public final class OfflineReplicaChange {
 
     private OfflineReplicaChange() {}

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Decides about requests for more partitions of topics. */
+/** Decides on requests for more partitions of topics. */
 public final class PartitionCreation {
 
     private final ClusterImage image;

@@ -25,7 +25,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about partitions that move to other brokers (KIP-455). The new replicas are added to the old ones; once all
+ * Decides on partitions that move to other brokers (KIP-455). The new replicas are added to the old ones; once all
  * target replicas are in sync, the others are removed and delete their logs. Every step raises the leader epoch,
  * because the leader learns its followers only from LeaderAndIsr with a newer epoch.
  */

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Decides about new topics: checks the requests, places replicas and elects the first leaders. */
+/** Decides on new topics: checks the requests, places replicas and elects the first leaders. */
 public final class TopicCreation {
 
     /** More in one request is probably a mistake, and would block the controller for long. */

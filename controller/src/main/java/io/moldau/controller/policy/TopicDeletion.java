@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides about the beginning and the end of a topic's deletion. It begins with a node that marks the topic, which
+ * Decides on the beginning and the end of a topic's deletion. It begins with a node that marks the topic, which
  * outlives the controller. It ends, once every replica has confirmed the deletion of its files, with the deletion of
  * all nodes of the topic, the mark last.
  */

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
+ * Decides on partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
  * records. Once all of them are back, the replica with the longest log becomes the leader (KIP-966, strategy
  * "Balanced"): it has every committed record that any of them still has. The other replicas are waited for as well, but
  * not forever.

@@ -2,7 +2,7 @@ package io.moldau.controller.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** {@code /controller}: the broker that is the controller, as long as its session. */
+/** {@code /controller}: the broker that is the controller, as long as its session lasts. */
 public record ControllerNode(int brokerId, long timestampMs) {
 
     public byte[] encode() {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Aborted records are ignored: they do not replace older records of their key.
  */
-final class KeyScan implements BatchPass {
+final class KeyScan implements BatchVisitor {
     private final KeyOffsets keys;
     private final BatchFilter records;
     private final TransactionOutcomes transactions;

@@ -38,7 +38,7 @@ public final class LogCleaning {
     private final TopicConfig config;
     private final CleanerLimits limits;
     private final CleaningSteps steps;
-    private final CleaningWalk walk;
+    private final SegmentScanner walk;
     private final CleanableRange part;
     private final long nowMs;
     private final Consumer<CleaningResult> done;
@@ -78,7 +78,8 @@ public final class LogCleaning {
         this.startNs = limits.clock().nanos();
         this.steps = new CleaningSteps(context, limits, this::stopped);
         int largestBytes = Math.max(limits.bufferBytes(), config.maxMessageBytes());
-        this.walk = new CleaningWalk(context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), this::stopped);
+        this.walk =
+                new SegmentScanner(context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), this::stopped);
     }
 
     /** Nothing at or beyond it is read. */
@@ -118,7 +119,7 @@ public final class LogCleaning {
     private void read(
             Segment segment,
             long offset,
-            BatchPass pass,
+            BatchVisitor pass,
             TransactionOutcomes outcomes,
             IntSupplier writtenBytes,
             Consumer<Boolean> then) {

@@ -52,7 +52,7 @@ final class SegmentBatches implements AutoCloseable {
      * @return the bytes of the batches that were passed on
      * @throws CorruptSegmentException if a batch is damaged, or holds records that cannot be read
      */
-    int step(BatchPass pass, int maxBytes) throws IOException {
+    int step(BatchVisitor pass, int maxBytes) throws IOException {
         int from = position;
         while (!isDone() && position - from < maxBytes) {
             ByteBuffer bytes = fill();

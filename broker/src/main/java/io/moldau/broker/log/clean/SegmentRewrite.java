@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The last batch always stays, if necessary without records. So the draft itself shows up to which offset it
  * replaces the old segments, and a follower that copies the log reaches its end.
  */
-final class SegmentRewrite implements BatchPass {
+final class SegmentRewrite implements BatchVisitor {
     private final RecordSelection selection;
     private final TransactionOutcomes transactions;
     private final SegmentDraft draft;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code kafka-reassign-partitions --generate}, which proposes brokers for the partitions of topics. */
-final class Proposal {
+final class GenerateOptions {
 
     @Option(
             names = "--topics-to-move-json-file",

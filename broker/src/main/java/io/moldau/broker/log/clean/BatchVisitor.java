@@ -3,8 +3,8 @@ package io.moldau.broker.log.clean;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 
-/** One pass over batches in the order of their offsets. For one thread at a time. */
-interface BatchPass {
+/** Receives the batches of one pass, in the order of their offsets. For one thread at a time. */
+interface BatchVisitor {
 
     /**
      * Receives the next batch, whose checksum is valid.

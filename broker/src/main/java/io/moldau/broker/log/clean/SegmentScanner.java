@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the batches of segments to a {@link BatchPass}, in steps of bounded size. Owned by the cleaning. */
-final class CleaningWalk {
+/** Passes the batches of segments to a {@link BatchVisitor}, in steps of bounded size. Owned by the cleaning. */
+final class SegmentScanner {
 
     /** The bytes that a step reads: some ten milliseconds of a background thread. */
     private static final int STEP_BYTES = 1 << 20;
@@ -27,7 +27,7 @@ final class CleaningWalk {
     private @Nullable SegmentBatches reading;
 
     /** @param failed receives the error, on the loop, if a segment cannot be opened or its first batch is damaged */
-    CleaningWalk(LogContext context, CleaningSteps steps, ReadBuffer buffer, Consumer<Throwable> failed) {
+    SegmentScanner(LogContext context, CleaningSteps steps, ReadBuffer buffer, Consumer<Throwable> failed) {
         this.context = context;
         this.steps = steps;
         this.buffer = buffer;
@@ -40,7 +40,7 @@ final class CleaningWalk {
      * @param writtenBytes how much the pass has written so far: the throttle limits reads and writes together
      * @param then receives whether the pass took every batch
      */
-    void read(Segment segment, long offset, BatchPass pass, IntSupplier writtenBytes, Consumer<Boolean> then) {
+    void read(Segment segment, long offset, BatchVisitor pass, IntSupplier writtenBytes, Consumer<Boolean> then) {
         try {
             if (segment.sizeInBytes() == 0 || !segment.seek(cursor, offset)) {
                 then.accept(true);
@@ -58,7 +58,11 @@ final class CleaningWalk {
     }
 
     private void step(
-            Segment segment, SegmentBatches batches, BatchPass pass, IntSupplier writtenBytes, Consumer<Boolean> then) {
+            Segment segment,
+            SegmentBatches batches,
+            BatchVisitor pass,
+            IntSupplier writtenBytes,
+            Consumer<Boolean> then) {
         steps.run(
                 () -> {
                     int before = writtenBytes.getAsInt();
