@@ -105,12 +105,15 @@ final class ClusterProbes implements ProbeAdmin {
         long sentMs = clock.monotonicMs();
         return router.sendToAny(DescribeBrokerRequest.builder().build(), DescribeBrokerResponse.class)
                 .thenApply(answer -> {
+                    if (answer.errorCode() != ErrorCode.NONE.code()) {
+                        throw new ApiException(ErrorCode.of(answer.errorCode()));
+                    }
                     long roundTripMs = clock.monotonicMs() - sentMs;
                     return new Identity(
                             answer.brokerId(), answer.wallClockMs() - (clock.wallMs() - roundTripMs / 2), roundTripMs);
                 })
-                .exceptionallyCompose(
-                        isKafka -> idFromSettings(router, expectedId).thenApply(id -> new Identity(id, null, 0)));
+                .exceptionallyCompose(isKafkaOrDenies ->
+                        idFromSettings(router, expectedId).thenApply(id -> new Identity(id, null, 0)));
     }
 
     private static CompletableFuture<@Nullable Integer> idFromSettings(RequestRouter router, int expectedId) {

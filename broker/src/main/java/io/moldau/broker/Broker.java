@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.coordinator.Coordinators;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +71,7 @@ public final class Broker {
     private final MetadataCache metadata;
     private final Registration registration;
     private final ControlPlane control;
+    private final @Nullable AclFeed acls;
     private final SocketServer server;
     private final Monitoring monitoring;
 
@@ -124,6 +127,7 @@ public final class Broker {
         this.replicas = new Replicas(
                 logs, partitions, new TopicConfigReads(feed, configs.topics()), configs.topics()::of, ports.home());
         this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, replicas);
+        this.acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
         FetchSessionCache sessions = new FetchSessionCache(
                 ports.networkLoops(),
                 config.network().maxFetchSessions(),
@@ -143,13 +147,14 @@ public final class Broker {
                 sessions,
                 groups,
                 transactions,
-                control);
+                control,
+                acls);
         this.server = new SocketServer(
                 config.network(),
                 ports.transport(),
                 ports.networkLoops(),
                 ports.clock(),
-                new RequestDispatcher(handlers.all(), transactions.placement()::features, ports.heapBytes()),
+                new RequestDispatcher(handlers.all(), transactions.placement()::features, ports.heapBytes(), acls),
                 ports.heapBytes());
         this.monitoring = Monitoring.of(
                 id,
@@ -211,6 +216,14 @@ public final class Broker {
     /** What this broker does. */
     public Monitoring monitoring() {
         return monitoring;
+    }
+
+    /** Reads all ACLs before anything opens; on the home loop. */
+    CompletableFuture<Broker> readAcls() {
+        AclFeed feed = acls;
+        return feed == null
+                ? CompletableFuture.completedFuture(this)
+                : Steps.call(done -> membership.follow(feed, () -> done.accept(this, null)));
     }
 
     /** Opens the logs, then the listeners, then joins the cluster; on the home loop. */

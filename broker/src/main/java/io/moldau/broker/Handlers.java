@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.DeleteRecordsHandler;
 import io.moldau.broker.api.DescribeLogDirsHandler;
@@ -24,6 +25,8 @@ import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
 import io.moldau.broker.api.cluster.ListPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.Loggers;
 import io.moldau.broker.api.cluster.MetadataHandler;
+import io.moldau.broker.api.cluster.TopicWriter;
+import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.ControllerForwarding;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
@@ -44,6 +47,9 @@ import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.produce.ProduceHandler;
 import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
+import io.moldau.broker.api.security.CreateAclsHandler;
+import io.moldau.broker.api.security.DeleteAclsHandler;
+import io.moldau.broker.api.security.DescribeAclsHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
@@ -61,6 +67,7 @@ import io.moldau.protocol.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The handlers of every API that this broker offers. */
 record Handlers(
@@ -76,7 +83,8 @@ record Handlers(
         FetchSessionCache sessions,
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
-        ControlPlane control) {
+        ControlPlane control,
+        @Nullable AclFeed acls) {
 
     List<ApiHandler<?>> all() {
         // All handlers share one, so that its bound on topics being created holds for the whole broker.
@@ -85,6 +93,7 @@ record Handlers(
                         ofRecords(),
                         ofCluster(creation),
                         ofGroups(creation),
+                        ofAcls(),
                         ofSecurity(),
                         transactions.handlers(partitions, creation),
                         controllerHandlers(),
@@ -114,6 +123,7 @@ record Handlers(
         return List.of(
                 awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),
                 awaitingMetadata(new DescribeClusterHandler(metadata, clusterId)),
+                new UpdateFeaturesHandler(),
                 new DescribeBrokerHandler(brokerId, ports.clock()),
                 awaitingMetadata(
                         new DescribeConfigsHandler(configs.broker(), brokerId, configs.topics(), metadata, loggers)),
@@ -155,8 +165,17 @@ record Handlers(
         return new AwaitMetadata<>(handler, metadata);
     }
 
+    private List<ApiHandler<?>> ofAcls() {
+        return List.of(
+                new DescribeAclsHandler(acls),
+                new CreateAclsHandler(acls, ports.home()),
+                new DeleteAclsHandler(acls, ports.home()));
+    }
+
     private AutoCreation creation() {
-        return new AutoCreation(config.topicCreation(), control.controller(), control.forwarder(), metadata::image);
+        TopicWriter writer = acls == null ? null : new TopicWriter(ports.store(), ports.home(), ports.random());
+        return new AutoCreation(
+                config.topicCreation(), control.controller(), control.forwarder(), metadata::image, writer);
     }
 
     /** Requests that only the controller can answer, and that clients may send to any broker. */

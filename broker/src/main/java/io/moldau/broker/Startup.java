@@ -34,7 +34,10 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> start() {
-        return clusterId().thenCompose(this::identify).thenCompose(Broker::open);
+        return clusterId()
+                .thenCompose(this::identify)
+                .thenCompose(Broker::readAcls)
+                .thenCompose(Broker::open);
     }
 
     private CompletableFuture<String> clusterId() {

@@ -14,10 +14,6 @@ import java.util.regex.Pattern;
  */
 final class Review {
 
-    /** Keys of Kafka's own authorizer, which are in no broker table. */
-    private static final Pattern AUTHORIZER_KEYS =
-            Pattern.compile("super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found|authorizer\\.zookeeper\\..+");
-
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
     private final List<String> problems = new ArrayList<>();
@@ -87,8 +83,8 @@ final class Review {
     private void unknown(KeyTable table, String name) {
         if (table == KeyTable.broker() && KeyTable.topic().find(name) != null) {
             warning(name + " is a key of topics and has no effect on a broker" + brokerWide(name));
-        } else if (table == KeyTable.broker() && AUTHORIZER_KEYS.matcher(name).matches()) {
-            warning(name + " has no effect without authorizer.class.name");
+        } else if (table == KeyTable.broker() && name.startsWith("authorizer.zookeeper.")) {
+            warning(name + " has no effect: the authorizer uses the broker's connection to ZooKeeper");
         } else {
             // Producers and consumers often share a file.
             Optional<String> meant = KeyTable.isKnown(name) ? Optional.empty() : table.nearest(name);

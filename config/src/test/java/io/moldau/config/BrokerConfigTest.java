@@ -114,7 +114,6 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "authorizer.class.name,kafka.security.authorizer.AclAuthorizer",
         "zookeeper.set.acl,true",
         "zookeeper.ssl.client.enable,true",
         "create.topic.policy.class.name,com.example.Policy",

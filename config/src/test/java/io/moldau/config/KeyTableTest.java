@@ -20,6 +20,10 @@ class KeyTableTest {
     void brokerKeysEqualKafkasExceptTheseDefaults() throws IOException {
         assertThat(differences("broker", KeyTable.broker()))
                 .isEqualTo(new TreeMap<>(Map.ofEntries(
+                        // Kafka's authorizer reads these three, which are not in its broker's table.
+                        entry("allow.everyone.if.no.acl.found", "unknown to Kafka"),
+                        entry("authorizer.zookeeper.url", "unknown to Kafka"),
+                        entry("super.users", "unknown to Kafka"),
                         entry("auto.create.topics.enable", "true -> false"),
                         entry("controlled.shutdown.retry.backoff.ms", "5000 -> 500"),
                         entry("log.dir", "/tmp/kafka-logs -> data"),
@@ -37,7 +41,7 @@ class KeyTableTest {
         assertThat(KeyTable.broker().keys())
                 .filteredOn(key ->
                         key.scope() != UpdateScope.RUNTIME_ONLY && !key.name().startsWith("moldau."))
-                .hasSize(329);
+                .hasSize(329 + 3);
     }
 
     @Test
@@ -110,7 +114,7 @@ class KeyTableTest {
     void suggestsOnlySimilarNames() {
         assertThat(KeyTable.broker().nearest("brokre.id")).contains("broker.id");
         assertThat(KeyTable.broker().nearest("log.segments.bytes")).contains("log.segment.bytes");
-        assertThat(KeyTable.broker().nearest("super.users")).isEmpty();
+        assertThat(KeyTable.broker().nearest("plugin.users")).isEmpty();
         assertThat(KeyTable.broker().nearest("")).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.DeletionReply;
@@ -17,6 +18,7 @@ import io.moldau.protocol.message.DeleteRecordsResponse.DeleteRecordsTopicResult
 import io.moldau.protocol.runtime.Gather;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Answers DeleteRecords: deletes all records before an offset (KIP-107). Stateless. */
 public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequest> {
@@ -44,10 +46,12 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         }
         Gather<DeleteRecordsPartitionResult> results =
                 new Gather<>(request.loop(), ids.size(), all -> request.respond(response(body, all)));
+        Set<String> denied = request.access().denied(Permission.DELETE_TOPIC, body.topics(), DeleteRecordsTopic::name);
         partitions.forEach(
                 ids,
                 (shard, index) -> delete(
                         request,
+                        denied,
                         shard,
                         ids.get(index),
                         requested.get(index).offset(),
@@ -59,7 +63,17 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private static void delete(
-            Request request, PartitionShard shard, TopicPartition id, long offset, int timeoutMs, DeletionReply reply) {
+            Request request,
+            Set<String> denied,
+            PartitionShard shard,
+            TopicPartition id,
+            long offset,
+            int timeoutMs,
+            DeletionReply reply) {
+        if (denied.contains(id.topic())) {
+            reply.accept(ErrorCode.TOPIC_AUTHORIZATION_FAILED, DeletionReply.NONE);
+            return;
+        }
         if (InternalTopics.contains(id.topic())) {
             // Only the coordinator of an internal topic deletes its records.
             reply.accept(ErrorCode.INVALID_TOPIC_EXCEPTION, DeletionReply.NONE);

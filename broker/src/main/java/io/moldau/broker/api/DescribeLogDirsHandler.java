@@ -6,9 +6,11 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogDirsRequest;
 import io.moldau.protocol.message.DescribeLogDirsRequest.DescribableLogDirTopic;
 import io.moldau.protocol.message.DescribeLogDirsResponse;
@@ -117,5 +119,10 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                         .map(topic -> new DescribeLogDirsTopic(topic.getKey(), topic.getValue()))
                         .toList())
                 .build();
+    }
+
+    @Override
+    public ApiMessage failure(DescribeLogDirsRequest message, ApiException error) {
+        return DescribeLogDirsResponse.builder().errorCode(error.error().code()).build();
     }
 }

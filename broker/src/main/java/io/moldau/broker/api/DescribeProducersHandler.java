@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.PartitionCalls.Call;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.network.Request;
@@ -15,6 +16,7 @@ import io.moldau.protocol.message.DescribeProducersResponse.ProducerState;
 import io.moldau.protocol.message.DescribeProducersResponse.TopicResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Answers DescribeProducers: the active producers of a partition and their open transactions (KIP-664). Any replica can
@@ -41,7 +43,9 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
                 calls.add(new Call<>(new TopicPartition(topic.name(), partition), partition));
             }
         }
+        Set<String> denied = request.access().denied(Permission.READ_TOPIC, body.topics(), TopicRequest::name);
         new PartitionCalls<Integer, PartitionResponse>(
+                        denied,
                         (partition, index) -> answer(
                                 index,
                                 ErrorCode.NONE,

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.PartitionCalls.Call;
 import io.moldau.broker.log.SegmentRetention;
 import io.moldau.broker.network.Request;
@@ -16,6 +17,7 @@ import io.moldau.protocol.message.DescribeRetentionResponse.RetentionTopicResult
 import io.moldau.protocol.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Answers DescribeRetention: why each segment of a partition is still on disk, and when it goes. Any replica can
@@ -49,7 +51,9 @@ public final class DescribeRetentionHandler implements ApiHandler<DescribeRetent
                 calls.add(new Call<>(new TopicPartition(topic.name(), partition), partition));
             }
         }
+        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
         new PartitionCalls<Integer, RetentionPartitionResult>(
+                        denied,
                         (partition, number) -> result(number, partition.log().segmentRetention(clock.wallMs())),
                         DescribeRetentionHandler::failure)
                 .runOneByOne(partitions, request, calls, results -> request.respond(response(body, results)));

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.PartitionCalls.Call;
 import io.moldau.broker.api.cluster.Duplicates;
 import io.moldau.broker.log.TimestampedOffset;
@@ -85,8 +86,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                                 request.header().apiVersion())));
             }
         }
+        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
         var queries = new PartitionCalls<Query, ListOffsetsPartitionResponse>(
-                ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
+                denied, ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
         Consumer<List<ListOffsetsPartitionResponse>> respond = answers -> request.respond(response(body, answers));
         if (calls.stream().anyMatch(call -> call.input().readsRecords())) {
             queries.runOneByOne(partitions, request, calls, respond);

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.PartitionCalls.Call;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.network.Request;
@@ -14,6 +15,7 @@ import io.moldau.protocol.message.OffsetForLeaderEpochResponse.EpochEndOffset;
 import io.moldau.protocol.message.OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Answers OffsetForLeaderEpoch: the end offset of a leader epoch, with which a reader finds where two logs diverge
@@ -48,7 +50,11 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
                 calls.add(new Call<>(new TopicPartition(topic.topic(), partition.partition()), partition));
             }
         }
+        Set<String> denied = request.access().allowsQuietly(Permission.CLUSTER_ACTION)
+                ? Set.of()
+                : request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), OffsetForLeaderTopic::topic);
         new PartitionCalls<OffsetForLeaderPartition, EpochEndOffset>(
+                        denied,
                         (partition, requested) -> {
                             EpochEnd end = partition
                                     .reads()

@@ -5,12 +5,14 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Gather;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -27,14 +29,17 @@ final class PartitionCalls<I, O> {
     /** The call for one partition. */
     record Call<I>(TopicPartition partition, I input) {}
 
+    private final Set<String> deniedTopics;
     private final BiFunction<Partition, I, O> work;
     private final BiFunction<I, ApiException, O> failure;
 
     /**
+     * @param deniedTopics the topics for which the client is not authorised, whether or not they exist
      * @param work runs on the partition's loop; may throw {@link ApiException}
      * @param failure the result for a partition that is not on this broker or whose work threw
      */
-    PartitionCalls(BiFunction<Partition, I, O> work, BiFunction<I, ApiException, O> failure) {
+    PartitionCalls(Set<String> deniedTopics, BiFunction<Partition, I, O> work, BiFunction<I, ApiException, O> failure) {
+        this.deniedTopics = deniedTopics;
         this.work = work;
         this.failure = failure;
     }
@@ -96,6 +101,9 @@ final class PartitionCalls<I, O> {
     }
 
     private O answer(Request request, PartitionShard shard, Call<I> call) {
+        if (deniedTopics.contains(call.partition().topic())) {
+            return failure.apply(call.input(), new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+        }
         try {
             return work.apply(shard.require(call.partition()), call.input());
         } catch (RuntimeException e) {

@@ -1,5 +1,8 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.AclFeed;
+import io.moldau.broker.acl.ApiPermissions;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.txn.FinalizedFeatures;
@@ -12,8 +15,10 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes each request to the handler of its API. Only this class decodes requests, refuses versions that are not
@@ -41,18 +46,31 @@ public final class RequestDispatcher implements RequestHandler {
     private final Map<ApiKey, ApiHandler<?>> handlers = new EnumMap<>(ApiKey.class);
     private final long maxElements;
     private final ApiVersionsHandler apiVersions;
+    private final @Nullable AclFeed acls;
+
+    /** A dispatcher without an authorizer. */
+    public RequestDispatcher(
+            Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features, long heapBytes) {
+        this(handlers, features, heapBytes, null);
+    }
 
     /**
      * Offers the APIs that have a handler, and ApiVersions, which lists them.
      *
-     * @param handlers at most one per API, none for ApiVersions
+     * @param handlers at most one per API, none for ApiVersions; each API has a row in {@link ApiPermissions}
      * @param features what the cluster knows now, which the response to ApiVersions carries; any thread
      * @param heapBytes the memory that the broker may use, which bounds the partitions that a request may name
+     * @param acls null without an authorizer
      */
     public RequestDispatcher(
-            Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features, long heapBytes) {
+            Collection<? extends ApiHandler<?>> handlers,
+            Supplier<FinalizedFeatures> features,
+            long heapBytes,
+            @Nullable AclFeed acls) {
+        this.acls = acls;
         this.maxElements = heapBytes / HEAP_PARTS / ELEMENT_BYTES;
         for (ApiHandler<?> handler : handlers) {
+            Objects.requireNonNull(ApiPermissions.of(handler.api()));
             if (this.handlers.put(handler.api(), handler) != null) {
                 throw new IllegalArgumentException("two handlers for " + handler.api());
             }
@@ -66,6 +84,14 @@ public final class RequestDispatcher implements RequestHandler {
     @Override
     public void handle(Request request) {
         RequestHeader header = request.header();
+        request.authorizeWith(
+                acls == null
+                        ? Access.UNRESTRICTED
+                        : Access.of(
+                                acls.image(),
+                                request.identity().principal(),
+                                request.peer().getAddress(),
+                                header.apiKey()));
         ApiHandler<?> handler = handlers.get(header.apiKey());
         int version = header.apiVersion();
         if (handler == null) {
@@ -110,6 +136,9 @@ public final class RequestDispatcher implements RequestHandler {
             request.releaseFrame();
         }
         request.answerErrorsWith(error -> handler.failure(message, error));
+        if (acls != null) {
+            ApiPermissions.of(handler.api()).check(message, request.access());
+        }
         handler.handle(request, message);
     }
 }

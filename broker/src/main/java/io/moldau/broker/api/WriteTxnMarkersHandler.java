@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
@@ -10,6 +11,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.WriteTxnMarkersRequest;
 import io.moldau.protocol.message.WriteTxnMarkersRequest.WritableTxnMarker;
 import io.moldau.protocol.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
@@ -19,10 +21,12 @@ import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerResul
 import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerTopicResult;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.security.acl.ResourcePattern;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Answers WriteTxnMarkers: writes the markers that end transactions to the partitions that this broker leads, as the
@@ -49,6 +53,10 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
 
     @Override
     public void handle(Request request, WriteTxnMarkersRequest body) {
+        // Administrators abort hanging transactions this way (KIP-1037).
+        if (!request.access().allowsQuietly(Permission.ALTER_CLUSTER)) {
+            request.access().require(Permission.CLUSTER_ACTION, ResourcePattern.CLUSTER_NAME);
+        }
         List<TopicPartition> ids = new ArrayList<>();
         List<TransactionMarker> ends = new ArrayList<>();
         for (WritableTxnMarker marker : body.markers()) {
@@ -120,5 +128,10 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
             markers.add(new WritableTxnMarkerResult(marker.producerId(), topics));
         }
         return WriteTxnMarkersResponse.builder().markers(markers).build();
+    }
+
+    @Override
+    public ApiMessage failure(WriteTxnMarkersRequest message, ApiException error) {
+        return response(message, Stream.generate(error::error).iterator());
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.group;
 
 import io.moldau.broker.group.record.StoredGroup;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.moldau.broker.group.record.GroupRecord;
 import io.moldau.broker.group.record.GroupRecord.GroupStored;
 import io.moldau.broker.group.record.StoredGroup;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.JoinGroupResponse.JoinGroupResponseMember;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.moldau.broker.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.group.record.OffsetTable;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.OffsetDeleteRequest;
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestPartition;
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;

@@ -1,6 +1,7 @@
 package io.moldau.broker.group;
 
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.HeartbeatRequest;
 import io.moldau.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.moldau.protocol.message.OffsetCommitRequest;

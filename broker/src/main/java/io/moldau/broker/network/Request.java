@@ -1,5 +1,6 @@
 package io.moldau.broker.network;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.network.DeprecatedRequests.Software;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -13,6 +14,7 @@ import io.moldau.protocol.transport.Parts;
 import io.moldau.protocol.wire.WireReader;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +57,7 @@ public final class Request {
     /** Under which its API's requests are counted as well, or null. */
     private @Nullable String variant;
 
+    private @Nullable Access access;
     private @Nullable ByteBuf frame;
     private @Nullable Outcome outcome;
     private @Nullable Runnable whenAbandoned;
@@ -114,6 +117,16 @@ public final class Request {
     /** Who the client is; {@link Identity#ANONYMOUS} if it has not authenticated. */
     public Identity identity() {
         return connection.identity();
+    }
+
+    /** What the client may do; known when a handler has the request. */
+    public Access access() {
+        return Objects.requireNonNull(access);
+    }
+
+    /** Sets {@link #access}; on the connection's loop. */
+    public void authorizeWith(Access granted) {
+        access = granted;
     }
 
     /** Notes what the client says about its software; on the connection's loop. */

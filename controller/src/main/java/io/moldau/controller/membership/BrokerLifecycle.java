@@ -73,8 +73,8 @@ public final class BrokerLifecycle {
     }
 
     /**
-     * Starts a feed, in this session and each later one; the broker registers when all feeds have read everything. Tries until the
-     * store can be read. Any thread may call, once the cluster's id is known and before {@link #join}.
+     * Starts a feed, in this session and each later one; the broker registers when all feeds have read everything.
+     * Tries until the store can be read. Any thread may call, once the cluster's id is known and before {@link #join}.
      *
      * @param read runs once, on the loop, when the feed has read everything for the first time
      */

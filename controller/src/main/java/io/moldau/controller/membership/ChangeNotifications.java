@@ -18,17 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a directory of change notifications: sequential nodes, each of which names something that has changed. Lives on the store's loop.
+ * Follows a directory of change notifications: sequential nodes, each of which names something that has changed. Lives
+ * on the store's loop.
  *
- * <p>A notification names what changed and not the change, so that it does no harm to read one twice, or late. Reads that
- * fail because the connection broke are repeated after the reconnection. Each broker deletes notifications that are
- * fifteen minutes older than the newest one: every live broker has read them by then. The store's clock decides, as a
- * broker whose own clock is fast would delete what others have yet to read.
+ * <p>A notification names what changed and not the change, so that it does no harm to read one twice, or late. Reads
+ * that fail because the connection broke are repeated after the reconnection. Each broker deletes notifications that
+ * are fifteen minutes older than the newest one: every live broker has read them by then. The store's clock decides, as
+ * a broker whose own clock is fast would delete what others have yet to read.
  */
 public final class ChangeNotifications implements Feed {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifications.class);
     private static final long LIFETIME_MS = 15 * 60 * 1_000;
+
+    /** More are deleted before their time: ZooKeeper closes the connection rather than list a megabyte of names. */
+    private static final int MAX_KEPT = 30_000;
 
     private final MetadataStore store;
     private final String directory;
@@ -65,7 +69,8 @@ public final class ChangeNotifications implements Feed {
      *
      * @param directory the parent of the notifications; must exist when {@link #start} is called
      * @param readAll reads everything, at the start of each session
-     * @param readChanged reads what the data of one notification names; may throw {@link MalformedNodeException}, which skips the notification
+     * @param readChanged reads what the data of one notification names; may throw {@link MalformedNodeException}, which
+     *     skips the notification
      */
     public ChangeNotifications(
             MetadataStore store,
@@ -171,8 +176,14 @@ public final class ChangeNotifications implements Feed {
                 }
             });
         }
-        if (!deleting) {
-            deleteOld(bySeen.getOrDefault(true, List.of()).iterator(), new ArrayList<>());
+        List<String> read = bySeen.getOrDefault(true, List.of());
+        if (read.size() > MAX_KEPT) {
+            delete(read.stream()
+                    .limit(read.size() - MAX_KEPT)
+                    .map(name -> directory + "/" + name)
+                    .toList());
+        } else if (!deleting) {
+            deleteOld(read.iterator(), new ArrayList<>());
         }
     }
 

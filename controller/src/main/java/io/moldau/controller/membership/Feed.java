@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 public interface Feed {
 
     /**
-     * Reads everything and follows the changes from then on. Called at the start of each session, and again after a failure.
+     * Reads everything and follows the changes from then on. Called at the start of each session, and again after a
+     * failure.
      *
      * @param done runs when everything is read and applied, or a read has failed
      */

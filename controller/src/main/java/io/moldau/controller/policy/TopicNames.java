@@ -25,7 +25,7 @@ public final class TopicNames {
     }
 
     /** The name as it appears in metrics, where '.' and '_' are the same: no two topics may share it. */
-    static String inMetrics(String name) {
+    public static String inMetrics(String name) {
         return name.replace('.', '_');
     }
 

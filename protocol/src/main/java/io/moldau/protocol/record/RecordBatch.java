@@ -47,7 +47,10 @@ public final class RecordBatch {
     public static final int NO_PARTITION_LEADER_EPOCH = -1;
 
     static final int TIMESTAMP_TYPE_BIT = 1 << 3;
-    static final int TRANSACTIONAL_BIT = 1 << 4;
+
+    /** The attribute of a batch that is part of a transaction. */
+    public static final int TRANSACTIONAL_BIT = 1 << 4;
+
     static final int CONTROL_BIT = 1 << 5;
     static final int DELETE_HORIZON_BIT = 1 << 6;
 

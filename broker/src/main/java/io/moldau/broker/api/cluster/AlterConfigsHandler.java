@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
@@ -32,18 +34,22 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
 
     @Override
     public void handle(Request request, AlterConfigsRequest message) {
-        answer(message, request::respond);
+        answer(request.access(), message, request::respond);
     }
 
     /** Answers once, on the loop of the changes; the results are in the order of the request. */
-    void answer(AlterConfigsRequest message, Consumer<AlterConfigsResponse> respond) {
+    void answer(Access access, AlterConfigsRequest message, Consumer<AlterConfigsResponse> respond) {
         Set<ConfigResource> duplicates = Duplicates.in(
                 message.resources().stream().map(AlterConfigsHandler::resource).toList());
         Gather.<AlterConfigsResource, AlterConfigsResourceResponse>each(
                 changes.loop(),
                 message.resources(),
                 (requested, done) -> {
-                    if (duplicates.contains(resource(requested))) {
+                    Optional<ApiException> denial = resource(requested)
+                            .denial(access, Permission.ALTER_TOPIC_CONFIGS, Permission.ALTER_CLUSTER_CONFIGS);
+                    if (denial.isPresent()) {
+                        done.accept(response(requested, denial));
+                    } else if (duplicates.contains(resource(requested))) {
                         done.accept(response(
                                 requested,
                                 Optional.of(new ApiException(

@@ -38,15 +38,32 @@ public final class AutoCreation {
     private final Controller controller;
     private final Forwarder forwarder;
     private final Supplier<MetadataImage> image;
+    private final @Nullable TopicWriter writer;
     private final AtomicInteger inFlight = new AtomicInteger();
 
     /** @param image the current cluster metadata; any thread */
     public AutoCreation(
             TopicCreationConfig config, Controller controller, Forwarder forwarder, Supplier<MetadataImage> image) {
+        this(config, controller, forwarder, image, null);
+    }
+
+    /** @param writer creates the topics in place of the controller, on a broker with an authorizer; else null */
+    public AutoCreation(
+            TopicCreationConfig config,
+            Controller controller,
+            Forwarder forwarder,
+            Supplier<MetadataImage> image,
+            @Nullable TopicWriter writer) {
         this.config = config;
         this.controller = controller;
         this.forwarder = forwarder;
         this.image = image;
+        this.writer = writer;
+    }
+
+    /** Whether clients' requests create topics, as far as this broker can know that they do not exist. */
+    boolean isEnabled() {
+        return config.autoCreate() && image.get().isComplete();
     }
 
     /**
@@ -100,7 +117,12 @@ public final class AutoCreation {
             inFlight.decrementAndGet();
             return false;
         }
-        if (forwarder.isElsewhere()) {
+        if (writer != null) {
+            writer.create(topic, image.get(), (error, message) -> {
+                inFlight.decrementAndGet();
+                report(topic.name(), error, message);
+            });
+        } else if (forwarder.isElsewhere()) {
             forward(topic);
         } else {
             createHere(topic);

@@ -1,11 +1,15 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.policy.TopicNames;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.security.acl.ResourcePattern;
 import java.util.Comparator;
+import java.util.Optional;
 
 /** The resource whose settings a request names, by type and name. */
 record ConfigResource(byte type, String name) implements Comparable<ConfigResource> {
@@ -20,6 +24,14 @@ record ConfigResource(byte type, String name) implements Comparable<ConfigResour
     @Override
     public int compareTo(ConfigResource other) {
         return ORDER.compare(this, other);
+    }
+
+    /** The error for a client that lacks its permission; every resource but a topic belongs to the cluster. */
+    Optional<ApiException> denial(Access access, Permission onTopic, Permission onCluster) {
+        Permission needed = type == TOPIC ? onTopic : onCluster;
+        return access.allows(needed, type == TOPIC ? name : ResourcePattern.CLUSTER_NAME)
+                ? Optional.empty()
+                : Optional.of(new ApiException(needed.type().denial()));
     }
 
     /** Refuses an invalid topic name and a topic that does not exist. */

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -43,11 +45,11 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
 
     @Override
     public void handle(Request request, CreatePartitionsRequest message) {
-        answer(message, request::respond);
+        answer(request.access(), message, request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
-    void answer(CreatePartitionsRequest message, Consumer<CreatePartitionsResponse> respond) {
+    void answer(Access access, CreatePartitionsRequest message, Consumer<CreatePartitionsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatePartitionsTopic::name).toList());
         Map<String, CreatePartitionsTopicResult> results = new LinkedHashMap<>();
@@ -57,6 +59,13 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                 results.put(
                         topic.name(),
                         result(topic.name(), ErrorCode.INVALID_REQUEST, "the request names this topic twice"));
+            } else if (!access.allows(Permission.ALTER_TOPIC, topic.name())) {
+                results.put(
+                        topic.name(),
+                        result(
+                                topic.name(),
+                                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                                "not authorised to alter this topic"));
             } else {
                 results.put(
                         topic.name(),

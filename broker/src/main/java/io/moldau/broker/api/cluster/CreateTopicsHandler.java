@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -57,20 +59,27 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
 
     @Override
     public void handle(Request request, CreateTopicsRequest message) {
-        answer(message, request::respond);
+        answer(request.access(), message, request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
-    void answer(CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
+    void answer(Access access, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatableTopic::name).toList());
         Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
         List<NewTopic> wanted = new ArrayList<>();
+        boolean createsAny = access.allowsQuietly(Permission.CREATE_IN_CLUSTER);
         for (CreatableTopic topic : message.topics()) {
             String name = topic.name();
             results.put(name, failed(name, ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER.message()));
             if (duplicates.contains(name)) {
                 results.put(name, failed(name, ErrorCode.INVALID_REQUEST, "the request names this topic twice"));
+                continue;
+            }
+            if (!createsAny && !access.allows(Permission.CREATE_TOPIC, name)) {
+                results.put(
+                        name,
+                        failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED, "not authorised to create this topic"));
                 continue;
             }
             Result<NewTopic> parsed = parse(topic);
@@ -88,7 +97,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             List<TopicImage> created = new ArrayList<>();
             answer.ifPresent(outcomes -> {
                 for (int i = 0; i < wanted.size(); i++) {
-                    results.put(wanted.get(i).name(), result(wanted.get(i), outcomes.get(i)));
+                    results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
                     TopicImage topic = outcomes.get(i).value();
                     if (topic != null && !message.validateOnly()) {
                         created.add(topic);
@@ -149,10 +158,18 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         return Result.of(new NewTopic(topic.name(), partitions, replicationFactor, assignments, configs));
     }
 
-    private CreatableTopicResult result(NewTopic wanted, Result<TopicImage> outcome) {
+    private CreatableTopicResult result(Access access, NewTopic wanted, Result<TopicImage> outcome) {
         TopicImage topic = outcome.value();
         if (topic == null) {
             return failed(wanted.name(), outcome.error(), outcome.message());
+        }
+        if (!access.allowsQuietly(Permission.DESCRIBE_TOPIC_CONFIGS, topic.name())) {
+            return CreatableTopicResult.builder()
+                    .name(topic.name())
+                    .topicId(topic.id())
+                    .topicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+                    .errorMessage(null)
+                    .build();
         }
         List<CreatableTopicConfigs> configs =
                 TopicConfig.ofStored(wanted.configs(), config.get(), ignored -> {}).settings().entries().stream()

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -49,17 +51,17 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
 
     @Override
     public void handle(Request request, DeleteTopicsRequest message) {
-        answer(message, request.header().apiVersion(), request::respond);
+        answer(request.access(), message, request.header().apiVersion(), request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; the results are in the order of the request. */
-    void answer(DeleteTopicsRequest message, int version, Consumer<DeleteTopicsResponse> respond) {
+    void answer(Access access, DeleteTopicsRequest message, int version, Consumer<DeleteTopicsResponse> respond) {
         List<DeleteTopicState> requested = version >= DeleteTopicsRequest.TOPICS_SINCE
                 ? message.topics()
                 : message.topicNames().stream()
                         .map(name -> DeleteTopicState.builder().name(name).build())
                         .toList();
-        List<Target> targets = targets(requested);
+        List<Target> targets = targets(access, requested);
         List<Target> wanted = targets.stream()
                 .filter(target -> target.error == ErrorCode.NONE)
                 .toList();
@@ -80,18 +82,20 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         });
     }
 
-    private List<Target> targets(List<DeleteTopicState> requested) {
+    private List<Target> targets(Access access, List<DeleteTopicState> requested) {
         MetadataImage image = metadata.image();
         List<Target> targets = new ArrayList<>(requested.size());
         for (DeleteTopicState topic : requested) {
-            targets.add(target(image, topic));
+            targets.add(target(access, image, topic));
         }
         Set<String> duplicates = Duplicates.in(targets.stream()
                 .map(Target::name)
                 .filter(name -> !name.isEmpty())
                 .toList());
         for (Target target : targets) {
-            if (duplicates.contains(target.name())) {
+            if (target.error == ErrorCode.NONE && !access.allows(Permission.DELETE_TOPIC, target.name())) {
+                target.fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "not authorised to delete this topic");
+            } else if (duplicates.contains(target.name())) {
                 target.fail(ErrorCode.INVALID_REQUEST, "the request names this topic twice");
             } else if (target.error == ErrorCode.NONE && !config.deletable()) {
                 target.fail(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false forbids this");
@@ -105,7 +109,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         return targets;
     }
 
-    private static Target target(MetadataImage image, DeleteTopicState topic) {
+    private static Target target(Access access, MetadataImage image, DeleteTopicState topic) {
         boolean byId = !topic.topicId().equals(Uuid.ZERO);
         if (topic.name() != null) {
             Target target = new Target(topic.name(), Uuid.ZERO);
@@ -115,12 +119,13 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             return target;
         }
         TopicMetadata known = image.topic(topic.topicId());
-        if (known != null) {
+        if (known != null && access.allows(Permission.DESCRIBE_TOPIC, known.name())) {
             return new Target(known.name(), known.id());
         }
-        Target unknown = new Target("", topic.topicId());
-        unknown.fail(ErrorCode.UNKNOWN_TOPIC_ID, ErrorCode.UNKNOWN_TOPIC_ID.message());
-        return unknown;
+        ErrorCode error = known == null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+        Target unnamed = new Target("", topic.topicId());
+        unnamed.fail(error, error.message());
+        return unnamed;
     }
 
     /** One topic of a request and its result. */
@@ -151,7 +156,10 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         DeletableTopicResult result() {
             return DeletableTopicResult.builder()
                     // Only versions that have ids allow a null name; older clients may have sent an empty one.
-                    .name(error == ErrorCode.UNKNOWN_TOPIC_ID ? null : name)
+                    .name(
+                            error == ErrorCode.UNKNOWN_TOPIC_ID || (name.isEmpty() && !id.equals(Uuid.ZERO))
+                                    ? null
+                                    : name)
                     .topicId(id)
                     .errorCode(error.code())
                     .errorMessage(message)

@@ -2,8 +2,10 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeBrokerRequest;
 import io.moldau.protocol.message.DescribeBrokerResponse;
 import io.moldau.protocol.runtime.Clock;
@@ -39,5 +41,13 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
                 .softwareVersion(ClientSoftware.VERSION)
                 .wallClockMs(clock.wallMs())
                 .build());
+    }
+
+    @Override
+    public ApiMessage failure(DescribeBrokerRequest message, ApiException error) {
+        return DescribeBrokerResponse.builder()
+                .errorCode(error.error().code())
+                .errorMessage(error.getMessage())
+                .build();
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -35,10 +36,10 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
 
     @Override
     public void handle(Request request, DescribeClusterRequest message) {
-        request.respond(answer(message, request.listener()));
+        request.respond(answer(request.access(), message, request.listener()));
     }
 
-    DescribeClusterResponse answer(DescribeClusterRequest message, String listener) {
+    DescribeClusterResponse answer(Access access, DescribeClusterRequest message, String listener) {
         if (message.endpointType() == CONTROLLERS) {
             throw new ApiException(ErrorCode.MISMATCHED_ENDPOINT_TYPE, "this is a broker, not a controller");
         } else if (message.endpointType() != BROKERS) {
@@ -60,7 +61,9 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
                 .controllerId(image.controllerId())
                 .brokers(brokers)
                 .clusterAuthorizedOperations(
-                        AuthorizedOperations.ofCluster(message.includeClusterAuthorizedOperations()))
+                        message.includeClusterAuthorizedOperations()
+                                ? access.clusterOperations()
+                                : Access.NOT_REQUESTED)
                 .build();
     }
 

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -53,10 +55,10 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
 
     @Override
     public void handle(Request request, DescribeConfigsRequest message) {
-        request.respond(answer(message, request.header().apiVersion()));
+        request.respond(answer(request.access(), message, request.header().apiVersion()));
     }
 
-    DescribeConfigsResponse answer(DescribeConfigsRequest message, int version) {
+    DescribeConfigsResponse answer(Access access, DescribeConfigsRequest message, int version) {
         Map<ConfigResource, Set<String>> wanted = new LinkedHashMap<>();
         for (DescribeConfigsResource requested : message.resources()) {
             ConfigResource resource = new ConfigResource(requested.resourceType(), requested.resourceName());
@@ -64,7 +66,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
             wanted.merge(resource, keys == null ? Set.of() : Set.copyOf(keys), DescribeConfigsHandler::both);
         }
         List<DescribeConfigsResult> results = new ArrayList<>(wanted.size());
-        wanted.forEach((resource, keys) -> results.add(describe(message, version, resource, keys)));
+        wanted.forEach((resource, keys) -> results.add(describe(access, message, version, resource, keys)));
         return DescribeConfigsResponse.builder().results(results).build();
     }
 
@@ -83,10 +85,15 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
 
     /** @param keys empty for all keys */
     private DescribeConfigsResult describe(
-            DescribeConfigsRequest message, int version, ConfigResource requested, Set<String> keys) {
+            Access access, DescribeConfigsRequest message, int version, ConfigResource requested, Set<String> keys) {
         DescribeConfigsResult.Builder result =
                 DescribeConfigsResult.builder().resourceType(requested.type()).resourceName(requested.name());
         try {
+            requested
+                    .denial(access, Permission.DESCRIBE_TOPIC_CONFIGS, Permission.DESCRIBE_CLUSTER_CONFIGS)
+                    .ifPresent(denial -> {
+                        throw denial;
+                    });
             if (requested.type() == ConfigResource.BROKER_LOGGER) {
                 return result.configs(loggers.describe(requested).stream()
                                 .filter(logger -> keys.isEmpty() || keys.contains(logger.name()))

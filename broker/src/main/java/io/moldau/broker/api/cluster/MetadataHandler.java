@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
@@ -15,6 +17,7 @@ import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.moldau.protocol.security.acl.ResourceType;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,19 +48,21 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
 
     @Override
     public void handle(Request request, MetadataRequest message) {
-        request.respond(answer(message, request.header().apiVersion(), request.listener()));
+        request.respond(answer(request.access(), message, request.header().apiVersion(), request.listener()));
     }
 
     /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
-    MetadataResponse answer(MetadataRequest message, int version, String listener) {
+    MetadataResponse answer(Access access, MetadataRequest message, int version, String listener) {
         MetadataImage image = metadata.image();
         return MetadataResponse.builder()
                 .brokers(brokers(image, listener))
                 .clusterId(clusterId)
                 .controllerId(image.controllerId())
-                .topics(topics(image, message, version, listener))
+                .topics(topics(image, message, version, listener, access))
                 .clusterAuthorizedOperations(
-                        AuthorizedOperations.ofCluster(message.includeClusterAuthorizedOperations()))
+                        message.includeClusterAuthorizedOperations()
+                                ? access.clusterOperations()
+                                : Access.NOT_REQUESTED)
                 .build();
     }
 
@@ -86,13 +91,21 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     }
 
     private List<MetadataResponseTopic> topics(
-            MetadataImage image, MetadataRequest message, int version, String listener) {
-        TopicDescriber describer =
-                new TopicDescriber(image, listener, version, message.includeTopicAuthorizedOperations());
+            MetadataImage image, MetadataRequest message, int version, String listener, Access access) {
+        TopicDescriber describer = new TopicDescriber(
+                image,
+                listener,
+                version,
+                name -> message.includeTopicAuthorizedOperations()
+                        ? access.operations(ResourceType.TOPIC, name)
+                        : Access.NOT_REQUESTED);
         List<MetadataRequestTopic> requested = message.topics();
         // Version 0 has no null: an empty list means every topic.
         if (requested == null || (version == 0 && requested.isEmpty())) {
-            return image.topics().values().stream().map(describer::describe).toList();
+            return image.topics().values().stream()
+                    .filter(topic -> access.allowsQuietly(Permission.DESCRIBE_TOPIC, topic.name()))
+                    .map(describer::describe)
+                    .toList();
         }
         List<MetadataResponseTopic> answers = new ArrayList<>(requested.size());
         Set<String> names = new HashSet<>();
@@ -101,7 +114,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             // Describes each topic once, however often the request names it: the description may be a thousand times as
             // long as the name.
             if (topic.name() == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
-                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation()));
+                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access));
             }
         }
         return answers;
@@ -112,17 +125,31 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             TopicDescriber describer,
             MetadataRequestTopic requested,
             int version,
-            boolean mayCreate) {
+            boolean mayCreate,
+            Access access) {
         String name = requested.name();
         boolean byId = name == null || !requested.topicId().equals(Uuid.ZERO);
         if (byId && version < FIRST_VERSION_BY_ID) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "requests can name topics by id only from version 12 on");
         }
         TopicMetadata topic = name == null ? image.topic(requested.topicId()) : image.topic(name);
-        if (topic != null) {
+        String resource = topic == null ? name : topic.name();
+        if (resource != null && !access.allows(Permission.DESCRIBE_TOPIC, resource)) {
+            // Repeats only what the client sent: it learns neither the name for an id nor whether a name exists.
+            return MetadataResponseTopic.builder()
+                    .errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+                    .name(name)
+                    .topicId(name == null ? requested.topicId() : Uuid.ZERO)
+                    .build();
+        } else if (topic != null) {
             return describer.describe(topic);
         } else if (name == null) {
             return failed(ErrorCode.UNKNOWN_TOPIC_ID, null, requested.topicId());
+        } else if (mayCreate
+                && autoCreation.isEnabled()
+                && !access.allowsQuietly(Permission.CREATE_IN_CLUSTER)
+                && !access.allows(Permission.CREATE_TOPIC, name)) {
+            return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name, Uuid.ZERO);
         } else if (TopicNames.problemOf(name).isPresent()) {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
         }

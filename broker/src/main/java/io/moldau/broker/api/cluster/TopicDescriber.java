@@ -8,6 +8,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /** Describes the topics of one metadata image to the clients of one listener, for one version of Metadata. */
 final class TopicDescriber {
@@ -18,14 +19,14 @@ final class TopicDescriber {
     private final MetadataImage image;
     private final String listener;
     private final int version;
-    private final boolean includesOperations;
+    private final ToIntFunction<String> operations;
 
-    /** @param includesOperations whether the client requested its authorized operations on the topics */
-    TopicDescriber(MetadataImage image, String listener, int version, boolean includesOperations) {
+    /** @param operations the client's authorized operations on a topic */
+    TopicDescriber(MetadataImage image, String listener, int version, ToIntFunction<String> operations) {
         this.image = image;
         this.listener = listener;
         this.version = version;
-        this.includesOperations = includesOperations;
+        this.operations = operations;
     }
 
     MetadataResponseTopic describe(TopicMetadata topic) {
@@ -33,7 +34,7 @@ final class TopicDescriber {
                 .name(topic.name())
                 .topicId(topic.id())
                 .isInternal(InternalTopics.contains(topic.name()))
-                .topicAuthorizedOperations(AuthorizedOperations.ofTopic(includesOperations))
+                .topicAuthorizedOperations(operations.applyAsInt(topic.name()))
                 .partitions(
                         topic.partitions().values().stream().map(this::describe).toList())
                 .build();

@@ -10,6 +10,9 @@ import io.moldau.protocol.message.ApiMessage;
  * Offers a controller's API on every broker: a broker that is not the controller forwards the request and returns the
  * controller's response. When it finds no controller, its own handler answers with NOT_CONTROLLER.
  *
+ * <p>A broker with an authorizer forwards nothing, like Kafka with ZooKeeper: the controller would authorise and audit
+ * the broker's principal in place of the client's, and that may have more permissions or fewer.
+ *
  * @param <Q> the request's message
  */
 public final class ControllerForwarding<Q extends ApiMessage> extends GuardedHandler<Q> {
@@ -26,7 +29,7 @@ public final class ControllerForwarding<Q extends ApiMessage> extends GuardedHan
 
     @Override
     public void handle(Request request, Q message) {
-        if (!forwarder.isElsewhere()) {
+        if (!forwarder.isElsewhere() || request.access().isRestricted()) {
             guarded.handle(request, message);
             return;
         }

@@ -45,9 +45,11 @@ final class FetchAnswer {
 
     /** An error for a request of any version: older versions can only carry errors of partitions. */
     static FetchResponse refused(FetchRequest request, int version, ErrorCode error) {
-        if (version >= FetchRequest.SESSION_ID_SINCE) {
-            return failed(error);
-        }
+        return version >= FetchRequest.SESSION_ID_SINCE ? failed(error) : failedPartitions(request, error);
+    }
+
+    /** The same error for every partition that a request names. */
+    static FetchResponse failedPartitions(FetchRequest request, ErrorCode error) {
         List<FetchableTopicResponse> topics = request.topics().stream()
                 .map(topic -> new FetchableTopicResponse(
                         topic.topic(),

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.LeaderHints;
 import io.moldau.broker.metadata.MetadataImage;
@@ -80,6 +81,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             request.respond(FetchAnswer.refused(body, request.header().apiVersion(), refusal));
             return;
         }
+        if (replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
+            // Before it has a session: those of followers evict those of consumers (CVE-2018-1288).
+            request.respond(FetchAnswer.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+            return;
+        }
         request.countAlsoAs(replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
         FetchSessionCache.Home home = sessions.homeOf(body.sessionId());
         request.on(home.loop()).run(() -> serve(home, request, body));
@@ -118,7 +124,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         int version = request.header().apiVersion();
         Reader reader = reader(body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
-        FetchPlan plan = FetchPlan.of(home.sessions(), version, ofReplica, body);
+        FetchPlan plan =
+                FetchPlan.of(home.sessions(), version, request.identity().principal(), ofReplica, body);
         FetchSession session = plan.session();
         if (session == null) {
             request.respond(FetchAnswer.failed(plan.error()));
@@ -136,7 +143,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                     FetchAnswer.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
             request.respond(response, () -> FetchAnswer.release(response));
         });
-        operation.start(partitions, cluster.get().topicNames()::get);
+        operation.start(partitions, cluster.get().topicNames()::get, request.access());
         request.loop().run(() -> {
             request.parked();
             request.onAbandoned(() -> home.loop().run(operation::cancel));

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
@@ -81,8 +82,8 @@ final class FetchOperation {
      *
      * @param topicNames the names of topics by their ids
      */
-    void start(Partitions partitions, Function<Uuid, @Nullable String> topicNames) {
-        stops = session.begin(this, home, partitions, topicNames, results);
+    void start(Partitions partitions, Function<Uuid, @Nullable String> topicNames, Access access) {
+        stops = session.begin(this, home, partitions, topicNames, access, results);
         mayWait = limits.mayWait() && !session.targets().isEmpty();
         read();
     }

@@ -6,6 +6,7 @@ import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchRequest.FetchPartition;
 import io.moldau.protocol.message.FetchRequest.FetchTopic;
 import io.moldau.protocol.message.FetchRequest.ForgottenTopic;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,20 +25,25 @@ record FetchPlan(ErrorCode error, @Nullable FetchSession session, boolean onlyCh
     /**
      * Reads the request, and opens, continues or ends a session; on the sessions' loop.
      *
+     * @param client can neither continue nor end the session of another principal
      * @param ofReplica whether the client is a follower
      */
-    static FetchPlan of(FetchSessionCacheShard sessions, int version, boolean ofReplica, FetchRequest body) {
+    static FetchPlan of(
+            FetchSessionCacheShard sessions, int version, Principal client, boolean ofReplica, FetchRequest body) {
         boolean usesTopicIds = version >= FetchTopic.TOPIC_ID_SINCE;
         List<FetchTarget> named = targets(body, usesTopicIds);
+        FetchSession found = sessions.find(body.sessionId());
+        FetchSession session = found != null && found.owner().equals(client) ? found : null;
+        if (session != null
+                && (body.sessionEpoch() == FetchSessionEpoch.FINAL || body.sessionEpoch() == FetchSessionEpoch.FULL)) {
+            sessions.close(session.id());
+        }
         if (body.sessionEpoch() == FetchSessionEpoch.FINAL) {
-            sessions.close(body.sessionId());
-            return new FetchPlan(ErrorCode.NONE, sessions.openOnce(usesTopicIds, ofReplica, named), false);
+            return new FetchPlan(ErrorCode.NONE, sessions.openOnce(client, usesTopicIds, ofReplica, named), false);
         }
         if (body.sessionEpoch() == FetchSessionEpoch.FULL) {
-            sessions.close(body.sessionId());
-            return new FetchPlan(ErrorCode.NONE, sessions.open(usesTopicIds, ofReplica, named), false);
+            return new FetchPlan(ErrorCode.NONE, sessions.open(client, usesTopicIds, ofReplica, named), false);
         }
-        FetchSession session = sessions.find(body.sessionId());
         if (session == null || session.isOfReplica() != ofReplica) {
             return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }

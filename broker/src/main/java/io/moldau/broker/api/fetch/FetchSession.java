@@ -1,5 +1,7 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
@@ -7,9 +9,11 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class FetchSession {
 
     private final int id;
+    private final Principal owner;
     private final boolean usesTopicIds;
     private final boolean ofReplica;
     private final Map<FetchTarget.Key, FetchTarget> targets = new LinkedHashMap<>();
@@ -47,6 +52,9 @@ final class FetchSession {
 
     private long lastUsedMs;
 
+    /** Under which the targets that fetches read were authorised. */
+    private Access authorized = Access.UNRESTRICTED;
+
     /** The fetch in flight. */
     private @Nullable FetchOperation operation;
 
@@ -58,8 +66,10 @@ final class FetchSession {
      * @param ofReplica whether the client is a follower, not a consumer
      * @param targets in the client's order
      */
-    FetchSession(int id, boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets, long nowMs) {
+    FetchSession(
+            int id, Principal owner, boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets, long nowMs) {
         this.id = id;
+        this.owner = owner;
         this.usesTopicIds = usesTopicIds;
         this.ofReplica = ofReplica;
         this.lastUsedMs = nowMs;
@@ -75,6 +85,10 @@ final class FetchSession {
 
     int id() {
         return id;
+    }
+
+    Principal owner() {
+        return owner;
     }
 
     int nextEpoch() {
@@ -137,6 +151,7 @@ final class FetchSession {
      *
      * @param home the session's loop
      * @param topicNames for clients that use topic ids: a topic may have been created or deleted since the last fetch
+     * @param access of this fetch; after any change of ACLs all targets of a consumer are authorised again
      * @param results receives an entry for each unsettled target, in the client's order
      * @return the stops to visit: a live view
      */
@@ -145,13 +160,25 @@ final class FetchSession {
             Loop home,
             Partitions partitions,
             Function<Uuid, @Nullable String> topicNames,
+            Access access,
             Map<FetchTarget, ReadResult> results) {
         operation = begun;
+        boolean restricted = access.isRestricted() && !ofReplica;
+        if (restricted && !access.decidesLike(authorized)) {
+            unsettled.addAll(targets.values());
+            authorized = access;
+        }
+        Map<String, Boolean> readable = restricted ? new HashMap<>() : Map.of();
         for (FetchTarget target : unsettled) {
             results.put(target, ReadResult.failed(ErrorCode.UNKNOWN_TOPIC_ID));
             target.resolve(topicNames);
             TopicPartition partition = target.resolved();
             if (partition == null) {
+                target.leaveStop();
+            } else if (restricted
+                    && !readable.computeIfAbsent(
+                            partition.topic(), topic -> access.allows(Permission.READ_TOPIC, topic))) {
+                results.put(target, ReadResult.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
                 target.leaveStop();
             } else {
                 target.moveToStop(stopAt(partitions.shardOf(partition), home));

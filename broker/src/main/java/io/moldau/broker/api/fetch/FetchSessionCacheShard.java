@@ -3,6 +3,7 @@ package io.moldau.broker.api.fetch;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,16 +110,17 @@ final class FetchSessionCacheShard {
      * @param ofReplica whether the client is a follower. A follower that copies many partitions needs a session most,
      *     so it takes the place of consumers if no other is free
      */
-    FetchSession open(boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets) {
+    FetchSession open(Principal owner, boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets) {
         while (!hasRoom(targets.size())) {
             Optional<FetchSession> evicted = targets.size() > maxPartitions ? Optional.empty() : evictable(ofReplica);
             if (evicted.isEmpty()) {
-                return openOnce(usesTopicIds, ofReplica, targets);
+                return openOnce(owner, usesTopicIds, ofReplica, targets);
             }
             metrics.increment(FetchMetric.EVICTIONS);
             close(evicted.get().id());
         }
-        FetchSession session = new FetchSession(freshId(), usesTopicIds, ofReplica, targets, clock.monotonicMs());
+        FetchSession session =
+                new FetchSession(freshId(), owner, usesTopicIds, ofReplica, targets, clock.monotonicMs());
         sessions.put(session.id(), session);
         metrics.increment(FetchMetric.SESSIONS);
         countPartitions(session.targets().size());
@@ -130,8 +132,9 @@ final class FetchSessionCacheShard {
     }
 
     /** A session that ends with its first response. */
-    FetchSession openOnce(boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets) {
-        return new FetchSession(FetchSessionEpoch.NO_SESSION, usesTopicIds, ofReplica, targets, clock.monotonicMs());
+    FetchSession openOnce(Principal owner, boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets) {
+        return new FetchSession(
+                FetchSessionEpoch.NO_SESSION, owner, usesTopicIds, ofReplica, targets, clock.monotonicMs());
     }
 
     int size() {

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiKey;
@@ -31,13 +33,13 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
         Gather.<String, DeletableGroupResult>each(
                 request.loop(),
                 groups,
-                this::delete,
+                (group, answer) -> delete(request.access(), group, answer),
                 results -> request.respond(
                         DeleteGroupsResponse.builder().results(results).build()));
     }
 
-    private void delete(String groupId, Consumer<DeletableGroupResult> answer) {
+    private void delete(Access access, String groupId, Consumer<DeletableGroupResult> answer) {
         Consumer<ErrorCode> done = error -> answer.accept(new DeletableGroupResult(groupId, error.code()));
-        calls.call(groupId, shard -> shard.deleteGroup(groupId, done), done);
+        calls.callIfAllowed(access, Permission.DELETE_GROUP, groupId, shard -> shard.deleteGroup(groupId, done), done);
     }
 }

@@ -5,7 +5,9 @@ import io.moldau.broker.coordinator.CoordinatorStatus;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.Recovery;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeCoordinatorsRequest;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse.CoordinatorRecovery;
@@ -71,5 +73,13 @@ public final class DescribeCoordinatorsHandler implements ApiHandler<DescribeCoo
                         .replayedRecords(last.replayedRecords())
                         .durationMs(last.durationMs())
                         .build();
+    }
+
+    @Override
+    public ApiMessage failure(DescribeCoordinatorsRequest message, ApiException error) {
+        return DescribeCoordinatorsResponse.builder()
+                .errorCode(error.error().code())
+                .errorMessage(error.getMessage())
+                .build();
     }
 }

@@ -1,15 +1,19 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AuthorizedOperations;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsRequest;
 import io.moldau.protocol.message.DescribeGroupsResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.security.acl.ResourceType;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /** Describes groups with their members. */
 public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsRequest> {
@@ -27,17 +31,23 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
 
     @Override
     public void handle(Request request, DescribeGroupsRequest message) {
-        int operations = AuthorizedOperations.ofGroup(message.includeAuthorizedOperations());
+        Access access = request.access();
+        ToIntFunction<DescribedGroup> operations =
+                group -> message.includeAuthorizedOperations() && group.errorCode() == ErrorCode.NONE.code()
+                        ? access.operations(ResourceType.GROUP, group.groupId())
+                        : Access.NOT_REQUESTED;
         Gather.<String, DescribedGroup>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groups().stream().distinct().toList(),
-                this::describe,
+                (group, answer) -> describe(access, group, answer),
                 groups -> request.respond(response(groups, operations)));
     }
 
-    private void describe(String groupId, Consumer<DescribedGroup> answer) {
-        calls.call(
+    private void describe(Access access, String groupId, Consumer<DescribedGroup> answer) {
+        calls.callIfAllowed(
+                access,
+                Permission.DESCRIBE_GROUP,
                 groupId,
                 shard -> shard.describe(groupId, answer),
                 error -> answer.accept(DescribedGroup.builder()
@@ -46,9 +56,12 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                         .build()));
     }
 
-    private static DescribeGroupsResponse response(List<DescribedGroup> groups, int operations) {
+    private static DescribeGroupsResponse response(
+            List<DescribedGroup> groups, ToIntFunction<DescribedGroup> operations) {
         return DescribeGroupsResponse.builder()
-                .groups(groups.stream().map(group -> with(group, operations)).toList())
+                .groups(groups.stream()
+                        .map(group -> with(group, operations.applyAsInt(group)))
+                        .toList())
                 .build();
     }
 

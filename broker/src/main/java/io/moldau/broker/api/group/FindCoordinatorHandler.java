@@ -1,5 +1,7 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.metadata.MetadataImage;
@@ -58,16 +60,16 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
 
     @Override
     public void handle(Request request, FindCoordinatorRequest message) {
-        request.respond(answer(message, request.header().apiVersion(), request.listener()));
+        request.respond(answer(request.access(), message, request.header().apiVersion(), request.listener()));
     }
 
-    FindCoordinatorResponse answer(FindCoordinatorRequest message, int version, String listener) {
+    FindCoordinatorResponse answer(Access access, FindCoordinatorRequest message, int version, String listener) {
         if (version < FindCoordinatorRequest.COORDINATOR_KEYS_SINCE) {
-            return single(find(message.keyType(), message.key(), listener));
+            return single(find(access, message.keyType(), message.key(), listener));
         }
         return FindCoordinatorResponse.builder()
                 .coordinators(message.coordinatorKeys().stream()
-                        .map(key -> find(message.keyType(), key, listener))
+                        .map(key -> find(access, message.keyType(), key, listener))
                         .toList())
                 .build();
     }
@@ -82,11 +84,15 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                 .build();
     }
 
-    private Coordinator find(byte keyType, String key, String listener) {
+    private Coordinator find(Access access, byte keyType, String key, String listener) {
         if (keyType == TRANSACTION) {
-            return findForTransactions(key, listener);
+            return access.allows(Permission.DESCRIBE_TRANSACTIONAL_ID, key)
+                    ? findForTransactions(key, listener)
+                    : failed(key, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
         } else if (keyType != GROUP) {
             return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + keyType);
+        } else if (!access.allows(Permission.DESCRIBE_GROUP, key)) {
+            return failed(key, ErrorCode.GROUP_AUTHORIZATION_FAILED, null);
         }
         TopicPartition partition = placement.partitionOf(key);
         if (partition == null) {

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.coordinator.CoordinatorCalls;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCaller;
@@ -22,6 +24,20 @@ public final class GroupCalls {
     /** Calls a group's coordinator: see {@link CoordinatorCalls#call}. */
     void call(String groupId, Consumer<GroupShard> work, Consumer<ErrorCode> refused) {
         calls.call(groupId, work, refused);
+    }
+
+    /** Like {@link #call}, for one of the groups of a request, on which its client needs a permission. */
+    void callIfAllowed(
+            Access access,
+            Permission permission,
+            String groupId,
+            Consumer<GroupShard> work,
+            Consumer<ErrorCode> refused) {
+        if (access.allows(permission, groupId)) {
+            call(groupId, work, refused);
+        } else {
+            refused.accept(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+        }
     }
 
     /** Like {@link #call}, for requests that only groups with members support. */

@@ -2,8 +2,10 @@ package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.HeartbeatRequest;
 import io.moldau.protocol.message.HeartbeatResponse;
 
@@ -31,5 +33,10 @@ public final class HeartbeatHandler implements ApiHandler<HeartbeatRequest> {
 
     private static HeartbeatResponse failed(ErrorCode error) {
         return HeartbeatResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public ApiMessage failure(HeartbeatRequest message, ApiException error) {
+        return failed(error.error());
     }
 }

@@ -2,8 +2,10 @@ package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.LeaveGroupRequest;
 import io.moldau.protocol.message.LeaveGroupResponse;
 
@@ -31,5 +33,10 @@ public final class LeaveGroupHandler implements ApiHandler<LeaveGroupRequest> {
 
     private static LeaveGroupResponse failed(ErrorCode error) {
         return LeaveGroupResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public ApiMessage failure(LeaveGroupRequest message, ApiException error) {
+        return failed(error.error());
     }
 }

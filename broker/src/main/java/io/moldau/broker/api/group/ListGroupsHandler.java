@@ -1,5 +1,7 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupShard;
@@ -35,14 +37,18 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
         coordinators.<List<ListedGroup>>queryAll(
                 request.loop(),
                 (shard, answer) -> answer.accept(shard.list(message.statesFilter(), message.typesFilter())),
-                (lists, anyLoading) -> request.respond(response(lists, anyLoading)));
+                (lists, anyLoading) -> request.respond(response(request.access(), lists, anyLoading)));
     }
 
-    private static ListGroupsResponse response(List<List<ListedGroup>> lists, boolean anyLoading) {
+    private static ListGroupsResponse response(Access access, List<List<ListedGroup>> lists, boolean anyLoading) {
+        boolean seesAll = access.allowsQuietly(Permission.DESCRIBE_CLUSTER);
         ErrorCode error = anyLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NONE;
         return ListGroupsResponse.builder()
                 .errorCode(error.code())
-                .groups(lists.stream().flatMap(List::stream).toList())
+                .groups(lists.stream()
+                        .flatMap(List::stream)
+                        .filter(group -> seesAll || access.allowsQuietly(Permission.DESCRIBE_GROUP, group.groupId()))
+                        .toList())
                 .build();
     }
 

@@ -1,12 +1,16 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
 import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -54,7 +59,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
 
     @Override
     public void handle(Request request, OffsetCommitRequest message) {
-        commit(message, GroupShard::commitOffsets, request::respond);
+        commit(request.access(), message, GroupShard::commitOffsets, request::respond);
     }
 
     /** The coordinator's method that commits. */
@@ -63,20 +68,26 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         void run(GroupShard shard, OffsetCommitRequest request, Consumer<OffsetCommitResponse> answer);
     }
 
-    /** Commits the offsets of the partitions that exist. */
-    void commit(OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
+    /** Commits the offsets of the partitions that exist and that the client may read. */
+    void commit(Access access, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
         MetadataImage known = image.get();
-        if (message.topics().stream().allMatch(topic -> isWhollyKnown(known, topic))) {
+        Set<String> denied = access.denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
+        if (denied.isEmpty() && message.topics().stream().allMatch(topic -> isWhollyKnown(known, topic))) {
             calls.call(
                     message.groupId(),
                     shard -> commit.run(shard, message, respond),
                     error -> respond.accept(failed(message, error)));
             return;
         }
-        OffsetCommitRequest rest = withTopics(message, existing(known, message.topics()));
+        OffsetCommitRequest rest = withTopics(message, existing(known, message.topics(), denied));
+        if (rest.topics().isEmpty() && !denied.isEmpty()) {
+            respond.accept(
+                    merged(message, denied, OffsetCommitResponse.builder().build()));
+            return;
+        }
         calls.call(
                 message.groupId(),
-                shard -> commit.run(shard, rest, answer -> respond.accept(merged(message, answer))),
+                shard -> commit.run(shard, rest, answer -> respond.accept(merged(message, denied, answer))),
                 error -> respond.accept(failed(message, error)));
     }
 
@@ -89,13 +100,14 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         return image.partition(topic.name(), partition.partitionIndex()) != null;
     }
 
-    private static List<OffsetCommitRequestTopic> existing(MetadataImage image, List<OffsetCommitRequestTopic> topics) {
+    private static List<OffsetCommitRequestTopic> existing(
+            MetadataImage image, List<OffsetCommitRequestTopic> topics, Set<String> denied) {
         List<OffsetCommitRequestTopic> existing = new ArrayList<>(topics.size());
         for (OffsetCommitRequestTopic topic : topics) {
             List<OffsetCommitRequestPartition> partitions = topic.partitions().stream()
                     .filter(partition -> isKnown(image, topic, partition))
                     .toList();
-            if (!partitions.isEmpty()) {
+            if (!partitions.isEmpty() && !denied.contains(topic.name())) {
                 existing.add(new OffsetCommitRequestTopic(topic.name(), partitions));
             }
         }
@@ -115,9 +127,10 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
 
     /**
      * The response for every requested partition, in the order of the request: the coordinator's, or an error if the
-     * partition does not exist.
+     * partition is denied or does not exist.
      */
-    private static OffsetCommitResponse merged(OffsetCommitRequest requested, OffsetCommitResponse committed) {
+    private static OffsetCommitResponse merged(
+            OffsetCommitRequest requested, Set<String> denied, OffsetCommitResponse committed) {
         Map<TopicPartition, Short> errors = new HashMap<>();
         for (OffsetCommitResponseTopic topic : committed.topics()) {
             topic.partitions()
@@ -126,8 +139,10 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         }
         return response(
                 requested,
-                (topic, partition) -> errors.getOrDefault(
-                        new TopicPartition(topic, partition), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()));
+                (topic, partition) -> denied.contains(topic)
+                        ? ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
+                        : errors.getOrDefault(
+                                new TopicPartition(topic, partition), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()));
     }
 
     private static OffsetCommitResponse failed(OffsetCommitRequest requested, ErrorCode error) {
@@ -151,5 +166,10 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
                             .toList()));
         }
         return OffsetCommitResponse.builder().topics(topics).build();
+    }
+
+    @Override
+    public ApiMessage failure(OffsetCommitRequest message, ApiException error) {
+        return failed(message, error.error());
     }
 }

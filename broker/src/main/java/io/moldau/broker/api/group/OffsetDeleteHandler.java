@@ -1,11 +1,14 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OffsetDeleteRequest;
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
 import io.moldau.protocol.message.OffsetDeleteResponse;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -38,13 +42,18 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
 
     @Override
     public void handle(Request request, OffsetDeleteRequest message) {
+        Set<String> denied =
+                request.access().denied(Permission.READ_TOPIC, message.topics(), OffsetDeleteRequestTopic::name);
         MetadataImage known = image.get();
         OffsetDeleteRequest existing = new OffsetDeleteRequest(
                 message.groupId(),
-                message.topics().stream().map(topic -> existing(known, topic)).toList());
+                message.topics().stream()
+                        .filter(topic -> !denied.contains(topic.name()))
+                        .map(topic -> existing(known, topic))
+                        .toList());
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.deleteOffsets(existing, answer -> request.respond(merged(message, answer))),
+                shard -> shard.deleteOffsets(existing, answer -> request.respond(merged(message, denied, answer))),
                 error -> request.respond(failed(error)));
     }
 
@@ -58,9 +67,10 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
 
     /**
      * The response for every requested partition, in the order of the request: the coordinator's, or an error if the
-     * partition does not exist.
+     * partition is denied or does not exist.
      */
-    private static OffsetDeleteResponse merged(OffsetDeleteRequest requested, OffsetDeleteResponse deleted) {
+    private static OffsetDeleteResponse merged(
+            OffsetDeleteRequest requested, Set<String> denied, OffsetDeleteResponse deleted) {
         if (deleted.errorCode() != ErrorCode.NONE.code()) {
             return deleted;
         }
@@ -73,6 +83,9 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
         List<OffsetDeleteResponseTopic> topics =
                 new ArrayList<>(requested.topics().size());
         for (OffsetDeleteRequestTopic topic : requested.topics()) {
+            ErrorCode absent = denied.contains(topic.name())
+                    ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                    : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
             topics.add(new OffsetDeleteResponseTopic(
                     topic.name(),
                     topic.partitions().stream()
@@ -80,7 +93,7 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
                                     partition.partitionIndex(),
                                     errors.getOrDefault(
                                             new TopicPartition(topic.name(), partition.partitionIndex()),
-                                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())))
+                                            absent.code())))
                             .toList()));
         }
         return OffsetDeleteResponse.builder().topics(topics).build();
@@ -88,5 +101,10 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
 
     private static OffsetDeleteResponse failed(ErrorCode error) {
         return OffsetDeleteResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public ApiMessage failure(OffsetDeleteRequest message, ApiException error) {
+        return failed(error.error());
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiKey;
@@ -13,7 +15,9 @@ import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartition;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopic;
+import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import io.moldau.protocol.runtime.Gather;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -58,7 +62,11 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         int version = request.header().apiVersion();
         if (version < OffsetFetchRequest.GROUPS_SINCE) {
             OffsetFetchRequestGroup only = asGroup(message);
-            fetch(only, message.requireStable(), group -> request.respond(single(only, group, version)));
+            fetch(
+                    request.access(),
+                    only,
+                    message.requireStable(),
+                    group -> request.respond(single(only, group, version)));
         } else {
             Set<String> seen = new HashSet<>();
             Gather.<OffsetFetchRequestGroup, OffsetFetchResponseGroup>each(
@@ -66,7 +74,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                     message.groups(),
                     (requested, answer) -> {
                         if (seen.add(requested.groupId())) {
-                            fetch(requested, message.requireStable(), answer);
+                            fetch(request.access(), requested, message.requireStable(), answer);
                         } else {
                             answer.accept(failed(requested, ErrorCode.INVALID_REQUEST));
                         }
@@ -77,11 +85,40 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     private void fetch(
-            OffsetFetchRequestGroup requested, boolean requireStable, Consumer<OffsetFetchResponseGroup> answer) {
-        calls.call(
+            Access access,
+            OffsetFetchRequestGroup requested,
+            boolean requireStable,
+            Consumer<OffsetFetchResponseGroup> answer) {
+        calls.callIfAllowed(
+                access,
+                Permission.DESCRIBE_GROUP,
                 requested.groupId(),
-                shard -> shard.fetchOffsets(requested, requireStable, answer),
+                shard -> shard.fetchOffsets(
+                        requested, requireStable, found -> answer.accept(visible(access, requested, found))),
                 error -> answer.accept(failed(requested, error)));
+    }
+
+    /** Leaves out the topics that the client may not describe; those that it has named get an error. */
+    private static OffsetFetchResponseGroup visible(
+            Access access, OffsetFetchRequestGroup requested, OffsetFetchResponseGroup found) {
+        List<OffsetFetchResponseTopics> topics = new ArrayList<>(found.topics().size());
+        for (OffsetFetchResponseTopics topic : found.topics()) {
+            if (access.allows(Permission.DESCRIBE_TOPIC, topic.name())) {
+                topics.add(topic);
+            } else if (requested.topics() != null) {
+                topics.add(new OffsetFetchResponseTopics(
+                        topic.name(),
+                        topic.partitions().stream()
+                                .map(OffsetFetchHandler::denied)
+                                .toList()));
+            }
+        }
+        return new OffsetFetchResponseGroup(found.groupId(), topics, found.errorCode());
+    }
+
+    private static OffsetFetchResponsePartitions denied(OffsetFetchResponsePartitions partition) {
+        return new OffsetFetchResponsePartitions(
+                partition.partitionIndex(), NO_OFFSET, NO_EPOCH, "", ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
     private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup requested, ErrorCode error) {

@@ -2,8 +2,10 @@ package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.SyncGroupRequest;
 import io.moldau.protocol.message.SyncGroupResponse;
 
@@ -32,5 +34,10 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequest> {
 
     private static SyncGroupResponse failed(ErrorCode error) {
         return SyncGroupResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public ApiMessage failure(SyncGroupRequest message, ApiException error) {
+        return failed(error.error());
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
 import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
@@ -88,6 +89,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     private void commit(Request request, TxnOffsetCommitRequest message, int version) {
         var producer = new TransactionalProducer(message.producerId(), message.producerEpoch());
         commits.commit(
+                request.access(),
                 plain(message),
                 (shard, offsets, answer) -> shard.commitOffsets(offsets, producer, answer),
                 answer -> request.respond(response(answer, version)));
@@ -155,5 +157,10 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
         return version < KNOWS_LOADING_SINCE && code == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()
                 ? ErrorCode.COORDINATOR_NOT_AVAILABLE.code()
                 : code;
+    }
+
+    @Override
+    public ApiMessage failure(TxnOffsetCommitRequest message, ApiException error) {
+        return refused(message, error.error());
     }
 }

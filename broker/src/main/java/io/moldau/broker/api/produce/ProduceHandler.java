@@ -1,7 +1,6 @@
 package io.moldau.broker.api.produce;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.AppendReply;
@@ -81,7 +80,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
         ProduceAnswer answer = new ProduceAnswer(request, body, cluster);
         Gather<AppendReply> replies = new Gather<>(request.loop(), ids.size(), answer::send);
-        ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body);
+        ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body, batches, request.access());
         AtomicInteger inUse = new AtomicInteger(ids.size());
         Runnable released = () -> {
             if (inUse.decrementAndGet() == 0 && body.acks() == ALL) {
@@ -115,10 +114,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             ProduceRules rules,
             Runnable released,
             Consumer<AppendReply> reply) {
-        AppendReply refusal = InternalTopics.contains(id.topic())
-                ? AppendReply.failed(
-                        ErrorCode.INVALID_TOPIC_EXCEPTION, "only brokers write to the internal topic " + id.topic())
-                : rules.refuse(batch);
+        AppendReply refusal = rules.refuse(id.topic(), batch);
         if (refusal != null) {
             released.run();
             reply.accept(refusal);

@@ -5,11 +5,13 @@ import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.group.GroupPlacement;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AddOffsetsToTxnRequest;
 import io.moldau.protocol.message.AddOffsetsToTxnResponse;
+import io.moldau.protocol.message.ApiMessage;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -52,5 +54,10 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
                         Set.of(offsets),
                         reply),
                 reply);
+    }
+
+    @Override
+    public ApiMessage failure(AddOffsetsToTxnRequest message, ApiException error) {
+        return AddOffsetsToTxnResponse.builder().errorCode(error.error().code()).build();
     }
 }

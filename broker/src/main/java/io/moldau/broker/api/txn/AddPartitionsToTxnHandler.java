@@ -1,6 +1,9 @@
 package io.moldau.broker.api.txn;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
@@ -21,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Adds partitions to transactions: one producer's up to version 3; many after, which is how the leaders of partitions
@@ -52,13 +56,19 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
     public void handle(Request request, AddPartitionsToTxnRequest message) {
         int version = request.header().apiVersion();
         if (version < FIRST_BATCHED_VERSION) {
-            answer(
+            answerProducer(
+                    request.access(),
                     single(message),
                     version,
                     result -> request.respond(AddPartitionsToTxnResponse.builder()
                             .resultsByTopicV3AndBelow(result.topicResults())
                             .build()));
+        } else if (!request.access().allows(Permission.CLUSTER_ACTION)) {
+            request.respond(AddPartitionsToTxnResponse.builder()
+                    .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
+                    .build());
         } else {
+            // The leader that asks has authorised the producer.
             Gather.<AddPartitionsToTxnTransaction, AddPartitionsToTxnResult>each(
                     request.loop(),
                     message.transactions(),
@@ -76,6 +86,30 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
                 .producerEpoch(message.v3AndBelowProducerEpoch())
                 .topics(message.v3AndBelowTopics())
                 .build();
+    }
+
+    /** Adds all partitions or none. Those of internal topics join through AddOffsetsToTxn, which checks the group. */
+    private void answerProducer(
+            Access access, AddPartitionsToTxnTransaction asked, int version, Consumer<AddPartitionsToTxnResult> reply) {
+        if (!access.allows(Permission.WRITE_TRANSACTIONAL_ID, asked.transactionalId())) {
+            reply.accept(result(asked, version, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+            return;
+        }
+        Set<String> denied = asked.topics().stream()
+                .map(AddPartitionsToTxnTopic::name)
+                .distinct()
+                .filter(topic -> InternalTopics.contains(topic) || !access.allows(Permission.WRITE_TOPIC, topic))
+                .collect(Collectors.toSet());
+        if (denied.isEmpty()) {
+            answer(asked, version, reply);
+        } else {
+            reply.accept(result(
+                    asked,
+                    version,
+                    partition -> denied.contains(partition.topic())
+                            ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                            : notAdded(partition)));
+        }
     }
 
     private void answer(AddPartitionsToTxnTransaction asked, int version, Consumer<AddPartitionsToTxnResult> reply) {
@@ -101,13 +135,12 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
         } else if (partitions.stream().allMatch(this::exists)) {
             calls.call(id, coordinator -> coordinator.addPartitions(id, producer, partitions, replyToAll), replyToAll);
         } else {
-            reply.accept(result(
-                    asked,
-                    version,
-                    partition -> exists(partition)
-                            ? ErrorCode.OPERATION_NOT_ATTEMPTED
-                            : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+            reply.accept(result(asked, version, this::notAdded));
         }
+    }
+
+    private ErrorCode notAdded(TopicPartition partition) {
+        return exists(partition) ? ErrorCode.OPERATION_NOT_ATTEMPTED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     private boolean exists(TopicPartition partition) {

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.txn;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.txn.TransactionMetadata;
@@ -38,16 +40,20 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
                 request.loop(),
                 // An answer may be a thousand times as long as the id, so each id gets one.
                 message.transactionalIds().stream().distinct().toList(),
-                this::describe,
+                (id, reply) -> describe(request.access(), id, reply),
                 states -> request.respond(DescribeTransactionsResponse.builder()
                         .transactionStates(states)
                         .build()));
     }
 
-    private void describe(String id, Consumer<TransactionState> reply) {
+    private void describe(Access access, String id, Consumer<TransactionState> reply) {
+        if (!access.allows(Permission.DESCRIBE_TRANSACTIONAL_ID, id)) {
+            reply.accept(failed(id, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+            return;
+        }
         calls.call(
                 id,
-                coordinator -> reply.accept(state(id, coordinator.describe(id))),
+                coordinator -> reply.accept(state(access, id, coordinator.describe(id))),
                 error -> reply.accept(failed(id, error)));
     }
 
@@ -58,7 +64,7 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
                 .build();
     }
 
-    private static TransactionState state(String id, @Nullable TransactionMetadata metadata) {
+    private static TransactionState state(Access access, String id, @Nullable TransactionMetadata metadata) {
         if (metadata == null) {
             return failed(id, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         }
@@ -75,6 +81,7 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
                 .producerId(metadata.producer().id())
                 .producerEpoch(metadata.producer().epoch())
                 .topics(topics.entrySet().stream()
+                        .filter(topic -> access.allowsQuietly(Permission.DESCRIBE_TOPIC, topic.getKey()))
                         .map(topic -> new TopicData(topic.getKey(), topic.getValue()))
                         .toList())
                 .build();

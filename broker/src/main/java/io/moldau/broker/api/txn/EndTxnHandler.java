@@ -5,8 +5,10 @@ import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.broker.txn.InitProducerIdResult;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.EndTxnRequest;
 import io.moldau.protocol.message.EndTxnResponse;
 import java.util.function.Consumer;
@@ -72,5 +74,10 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
                 && features.get().transactionVersion() < FinalizedFeatures.EPOCH_PER_TRANSACTION) {
             request.endConnection();
         }
+    }
+
+    @Override
+    public ApiMessage failure(EndTxnRequest message, ApiException error) {
+        return EndTxnResponse.builder().errorCode(error.error().code()).build();
     }
 }

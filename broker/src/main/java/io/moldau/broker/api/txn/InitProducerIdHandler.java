@@ -1,5 +1,7 @@
 package io.moldau.broker.api.txn;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.metadata.ProducerIds;
@@ -35,10 +37,17 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
 
     @Override
     public void handle(Request request, InitProducerIdRequest message) {
+        String transactionalId = message.transactionalId();
+        Access access = request.access();
+        if (transactionalId != null) {
+            access.require(Permission.WRITE_TRANSACTIONAL_ID, transactionalId);
+        } else if (!access.allowsQuietly(Permission.IDEMPOTENT_WRITE) && !access.allowsAny(Permission.WRITE_TOPIC)) {
+            throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        }
         if ((message.producerId() == NONE) != (message.producerEpoch() == NONE)) {
             throw new ApiException(ErrorCode.INVALID_REQUEST);
         }
-        String transactionalId = message.transactionalId();
+
         if (transactionalId == null) {
             producerIds.take(id -> request.respond(
                     id.isPresent()

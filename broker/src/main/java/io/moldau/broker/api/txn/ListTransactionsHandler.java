@@ -1,5 +1,7 @@
 package io.moldau.broker.api.txn;
 
+import io.moldau.broker.acl.Access;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.network.Request;
@@ -42,7 +44,9 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
                 request.loop(),
                 (coordinator, reply) -> reply.accept(coordinator.list(filter)),
                 (lists, someStillLoad) -> request.respond(
-                        someStillLoad ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : response(message, lists)));
+                        someStillLoad
+                                ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+                                : response(request.access(), message, lists)));
     }
 
     private static Predicate<TransactionMetadata> filter(ListTransactionsRequest message, long nowMs) {
@@ -55,13 +59,15 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
                 && (longerThanMs < 0 || nowMs - metadata.startMs() > longerThanMs);
     }
 
-    private static ListTransactionsResponse response(ListTransactionsRequest message, List<List<Listed>> lists) {
+    private static ListTransactionsResponse response(
+            Access access, ListTransactionsRequest message, List<List<Listed>> lists) {
         return ListTransactionsResponse.builder()
                 .unknownStateFilters(message.stateFilters().stream()
                         .filter(state -> TransactionState.named(state).isEmpty())
                         .toList())
                 .transactionStates(lists.stream()
                         .flatMap(List::stream)
+                        .filter(each -> access.allowsQuietly(Permission.DESCRIBE_TRANSACTIONAL_ID, each.id()))
                         .map(each -> new ListTransactionsResponse.TransactionState(
                                 each.id(),
                                 each.metadata().producer().id(),

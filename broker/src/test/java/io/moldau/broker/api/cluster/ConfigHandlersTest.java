@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.config.ConfigSource;
@@ -77,7 +78,7 @@ class ConfigHandlersTest {
                 .includeSynonyms(true)
                 .includeDocumentation(true)
                 .build();
-        return handler.answer(request, version);
+        return handler.answer(Access.UNRESTRICTED, request, version);
     }
 
     private DescribeConfigsResourceResult setting(String name) {
@@ -90,6 +91,7 @@ class ConfigHandlersTest {
     private ErrorCode alter(byte type, String resource, boolean validateOnly, AlterableConfig... edits) {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Access.UNRESTRICTED,
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsResource.builder()
                                 .resourceType(type)
@@ -209,7 +211,9 @@ class ConfigHandlersTest {
         }
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
-                IncrementalAlterConfigsRequest.builder().resources(resources).build(), respond));
+                Access.UNRESTRICTED,
+                IncrementalAlterConfigsRequest.builder().resources(resources).build(),
+                respond));
         assertThat(response.responses()).hasSize(20_000);
         assertThat(response.responses().get(19_999).resourceName()).isEqualTo("none19999");
     }
@@ -219,6 +223,7 @@ class ConfigHandlersTest {
         alter(TOPIC, "t", false, edit("retention.ms", SET, "5"));
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Access.UNRESTRICTED,
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()
                                 .resourceType(TOPIC)
@@ -398,6 +403,7 @@ class ConfigHandlersTest {
     private ErrorCode replace(byte type, String resource, Map<String, String> settings) {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Access.UNRESTRICTED,
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()
                                 .resourceType(type)

@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -39,6 +40,7 @@ class TopicHandlersTest {
     private List<CreatableTopicResult> create(OneBroker at, boolean validateOnly, CreatableTopic... topics) {
         CreateTopicsHandler handler = new CreateTopicsHandler(at.controller, at.currentConfig, at.metadata);
         CreateTopicsResponse response = at.answer(respond -> handler.answer(
+                Access.UNRESTRICTED,
                 CreateTopicsRequest.builder()
                         .topics(List.of(topics))
                         .validateOnly(validateOnly)
@@ -57,8 +59,8 @@ class TopicHandlersTest {
     private MetadataResponse metadata(OneBroker at, int version, MetadataRequest request) {
         AutoCreation autoCreation =
                 new AutoCreation(at.config.topicCreation(), at.controller, at.forwarder, at.metadata::image);
-        MetadataResponse response =
-                new MetadataHandler(at.metadata, "cluster", autoCreation).answer(request, version, OneBroker.LISTENER);
+        MetadataResponse response = new MetadataHandler(at.metadata, "cluster", autoCreation)
+                .answer(Access.UNRESTRICTED, request, version, OneBroker.LISTENER);
         at.scheduler.runReady();
         assertThat(response.size(version)).isPositive();
         return response;
@@ -96,7 +98,7 @@ class TopicHandlersTest {
                 .topics(List.of(MetadataRequestTopic.builder().name("t").build()))
                 .allowAutoTopicCreation(true)
                 .build();
-        MetadataResponse response = untold.answer(request, 12, OneBroker.LISTENER);
+        MetadataResponse response = untold.answer(Access.UNRESTRICTED, request, 12, OneBroker.LISTENER);
         assertThat(error(response.topics().get(0).errorCode())).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
         broker.scheduler.runReady();
         assertThat(broker.metadata.image().topics()).isEmpty();
@@ -209,14 +211,16 @@ class TopicHandlersTest {
         CreateTopicsHandler handler = new CreateTopicsHandler(broker.controller, broker.currentConfig, broker.metadata);
         List<CreateTopicsResponse> answers = new ArrayList<>();
         CreateTopicsRequest.Builder request = CreateTopicsRequest.builder().timeoutMs(500);
-        handler.answer(request.topics(List.of(topic("t").build())).build(), answers::add);
+        handler.answer(
+                Access.UNRESTRICTED, request.topics(List.of(topic("t").build())).build(), answers::add);
         broker.scheduler.advance(499);
         assertThat(answers).isEmpty();
         broker.release();
         assertThat(error(answers.get(0).topics().get(0).errorCode())).isEqualTo(ErrorCode.NONE);
 
         broker.holdBack = true;
-        handler.answer(request.topics(List.of(topic("u").build())).build(), answers::add);
+        handler.answer(
+                Access.UNRESTRICTED, request.topics(List.of(topic("u").build())).build(), answers::add);
         broker.scheduler.advance(500);
         assertThat(error(answers.get(1).topics().get(0).errorCode())).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         broker.release();
@@ -245,7 +249,7 @@ class TopicHandlersTest {
             }
             request.topicNames(names);
         }
-        handler.answer(request.build(), version, answers::add);
+        handler.answer(Access.UNRESTRICTED, request.build(), version, answers::add);
         broker.scheduler.advance(Math.max(0, timeoutMs));
         assertThat(answers).hasSize(1);
         assertThat(answers.get(0).size(version)).isPositive();
@@ -309,6 +313,7 @@ class TopicHandlersTest {
         create(broker, false, topic("t").build());
         CreatePartitionsHandler handler = new CreatePartitionsHandler(broker.controller, broker.metadata);
         CreatePartitionsResponse response = broker.answer(respond -> handler.answer(
+                Access.UNRESTRICTED,
                 CreatePartitionsRequest.builder()
                         .topics(List.of(
                                 CreatePartitionsTopic.builder()
@@ -356,7 +361,8 @@ class TopicHandlersTest {
                 "cluster",
                 new AutoCreation(
                         broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image));
-        assertThatThrownBy(() -> handler.answer(byId, 10, OneBroker.LISTENER)).isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> handler.answer(Access.UNRESTRICTED, byId, 10, OneBroker.LISTENER))
+                .isInstanceOf(ApiException.class);
         assertThat(handler.failure(byId, new ApiException(ErrorCode.INVALID_REQUEST))
                         .size(10))
                 .isPositive();
@@ -398,12 +404,12 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image);
         MetadataHandler handler = new MetadataHandler(broker.metadata, "cluster", autoCreation);
-        MetadataResponse response = handler.answer(asking("t"), 9, "INTERNAL");
+        MetadataResponse response = handler.answer(Access.UNRESTRICTED, asking("t"), 9, "INTERNAL");
         assertThat(response.brokers()).isEmpty();
         assertThat(response.topics().get(0).partitions().get(0).leaderId()).isEqualTo(-1);
         assertThat(response.topics().get(0).partitions().get(0).errorCode())
                 .isEqualTo(ErrorCode.LISTENER_NOT_FOUND.code());
-        assertThat(handler.answer(asking("t"), 5, "INTERNAL")
+        assertThat(handler.answer(Access.UNRESTRICTED, asking("t"), 5, "INTERNAL")
                         .topics()
                         .get(0)
                         .partitions()

@@ -7,6 +7,7 @@ import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.partition.PartitionFixture;
@@ -16,6 +17,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,12 +43,13 @@ class FetchOperationTest {
 
     /** Fetches outside of any session. */
     private FetchOperation fetch(List<FetchTarget> targets, FetchLimits limits) {
-        FetchSession session = new FetchSession(FetchSessionEpoch.NO_SESSION, false, false, targets, 0);
+        FetchSession session =
+                new FetchSession(FetchSessionEpoch.NO_SESSION, Principal.ANONYMOUS, false, false, targets, 0);
         FetchOperation operation = new FetchOperation(fixture.home, session, Reader.CONSUMER, limits, all -> {
             fixture.home.assertOnLoop();
             replies.add(targets.stream().map(all::get).toArray(ReadResult[]::new));
         });
-        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null));
+        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
         return operation;
     }

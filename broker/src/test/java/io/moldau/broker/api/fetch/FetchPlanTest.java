@@ -16,6 +16,7 @@ import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.ManualClock;
+import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +69,7 @@ class FetchPlanTest {
     }
 
     private FetchPlan plan(FetchRequest request) {
-        return FetchPlan.of(sessions, NAMES, false, request);
+        return FetchPlan.of(sessions, NAMES, Principal.ANONYMOUS, false, request);
     }
 
     private static List<Integer> partitions(FetchPlan plan) {
@@ -153,7 +154,7 @@ class FetchPlanTest {
     @Test
     void aSessionOpenedWithNamesRequiresNames() {
         int id = open(0);
-        FetchPlan mixed = FetchPlan.of(sessions, IDS, false, request(id, 1));
+        FetchPlan mixed = FetchPlan.of(sessions, IDS, Principal.ANONYMOUS, false, request(id, 1));
         assertThat(mixed.error()).isEqualTo(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
         assertThat(plan(request(id, 1)).error()).as("still as it was").isEqualTo(ErrorCode.NONE);
     }
@@ -232,7 +233,7 @@ class FetchPlanTest {
         Integer[] eight = {0, 1, 2, 3, 4, 5, 6, 7};
         int consumer = open(eight);
 
-        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, true, request(0, 0, eight)))
+        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, Principal.ANONYMOUS, true, request(0, 0, eight)))
                         .isKept())
                 .isTrue();
         assertThat(sessions.find(consumer)).isNull();
@@ -243,7 +244,12 @@ class FetchPlanTest {
     void aSessionLargerThanAllMemoryEndsNoOther() {
         int consumer = open(0);
 
-        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, true, request(0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)))
+        assertThat(sessionOf(FetchPlan.of(
+                                sessions,
+                                NAMES,
+                                Principal.ANONYMOUS,
+                                true,
+                                request(0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)))
                         .isKept())
                 .isFalse();
         assertThat(sessions.find(consumer)).isNotNull();
@@ -251,7 +257,7 @@ class FetchPlanTest {
 
     @Test
     void noSlotsMeansNoSessions() {
-        FetchPlan plan = FetchPlan.of(sessions(0), NAMES, false, request(0, 0, 0));
+        FetchPlan plan = FetchPlan.of(sessions(0), NAMES, Principal.ANONYMOUS, false, request(0, 0, 0));
         assertThat(sessionOf(plan).isKept()).isFalse();
     }
 
@@ -259,15 +265,15 @@ class FetchPlanTest {
     void aReplicaTakesTheSlotOfAConsumer() {
         int eldest = open(0);
         int younger = open(0);
-        FetchSession replica = sessionOf(FetchPlan.of(sessions, NAMES, true, request(0, 0, 0)));
+        FetchSession replica = sessionOf(FetchPlan.of(sessions, NAMES, Principal.ANONYMOUS, true, request(0, 0, 0)));
         assertThat(replica.isKept()).isTrue();
         assertThat(sessions.find(eldest)).isNull();
         assertThat(sessions.find(younger)).isNotNull();
 
-        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, true, request(0, 0, 0)))
+        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, Principal.ANONYMOUS, true, request(0, 0, 0)))
                         .isKept())
                 .isTrue();
-        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, true, request(0, 0, 0)))
+        assertThat(sessionOf(FetchPlan.of(sessions, NAMES, Principal.ANONYMOUS, true, request(0, 0, 0)))
                         .isKept())
                 .as("all slots belong to replicas")
                 .isFalse();
@@ -318,7 +324,7 @@ class FetchPlanTest {
                         .partitions(List.of(FetchPartition.builder().build()))
                         .build()))
                 .build();
-        FetchTarget target = sessionOf(FetchPlan.of(sessions, IDS, false, zero))
+        FetchTarget target = sessionOf(FetchPlan.of(sessions, IDS, Principal.ANONYMOUS, false, zero))
                 .targets()
                 .iterator()
                 .next();

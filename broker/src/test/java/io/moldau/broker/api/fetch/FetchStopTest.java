@@ -6,12 +6,14 @@ import static io.moldau.broker.partition.PartitionFixture.TOPIC_ID;
 import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ class FetchStopTest {
     private static final FetchLimits NO_WAIT = new FetchLimits(0, 1, MANY);
 
     private final PartitionFixture fixture = new PartitionFixture(1);
-    private final FetchSession session = new FetchSession(1, false, false, List.of(), 0);
+    private final FetchSession session = new FetchSession(1, Principal.ANONYMOUS, false, false, List.of(), 0);
     private final List<Map<FetchTarget, ReadResult>> answers = new ArrayList<>();
 
     private void lead(int epoch, List<Integer> isr) {
@@ -55,7 +57,7 @@ class FetchStopTest {
             });
             answers.add(results);
         });
-        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null));
+        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
     }
 

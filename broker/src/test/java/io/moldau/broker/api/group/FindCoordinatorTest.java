@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.cluster.OneBroker;
@@ -46,6 +47,7 @@ class FindCoordinatorTest {
 
     private FindCoordinatorResponse find(int version, int type, String... keys) {
         FindCoordinatorResponse response = handler.answer(
+                Access.UNRESTRICTED,
                 FindCoordinatorRequest.builder()
                         .keyType((byte) type)
                         .key(keys[0])

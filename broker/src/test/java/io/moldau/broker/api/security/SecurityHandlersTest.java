@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.ServedHandlers;
+import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
@@ -37,6 +38,8 @@ class SecurityHandlersTest extends StoreFixture {
 
     private ApiHandler<?>[] handlers() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
+        handlers.add(new UpdateFeaturesHandler());
+        handlers.add(new CreateAclsHandler(null, loop));
         handlers.add(new DescribeClientQuotasHandler(store, loop));
         return handlers.toArray(ApiHandler<?>[]::new);
     }

@@ -1,21 +1,21 @@
-package io.moldau.broker.group;
+package io.moldau.protocol.api;
 
 import org.jspecify.annotations.Nullable;
 
 /** Makes texts that clients have chosen safe for a log line. Stateless. */
-final class LogSafe {
+public final class LogSafe {
 
-    private static final int MAX_LENGTH = 120;
+    private static final int MAX_LENGTH = 300;
 
     private LogSafe() {}
 
     /** The reason that a client gives for a request (KIP-800). */
-    static String reason(@Nullable String reason) {
+    public static String reason(@Nullable String reason) {
         return reason == null ? "no reason given" : "reason: " + safe(reason);
     }
 
     /** The text with every character escaped except printable ASCII, and truncated if it is long. */
-    static String safe(String text) {
+    public static String safe(String text) {
         StringBuilder safe = new StringBuilder();
         for (int i = 0; i < text.length() && safe.length() < MAX_LENGTH; i++) {
             char c = text.charAt(i);

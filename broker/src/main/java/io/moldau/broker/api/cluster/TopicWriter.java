@@ -1,0 +1,94 @@
+package io.moldau.broker.api.cluster;
+
+import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.controller.cluster.Assignment;
+import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.policy.NewTopic;
+import io.moldau.controller.policy.ReplicaPlacement;
+import io.moldau.controller.policy.TopicNames;
+import io.moldau.controller.store.ConfigChangeNode;
+import io.moldau.controller.store.ConfigNode;
+import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.StoreError;
+import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.TopicNode;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates a topic by writing its settings and assignment to the store, where the controller finds it. Kafka's brokers
+ * auto-create topics this way, so the ACLs of a cluster need not allow its brokers to send CreateTopics.
+ */
+public final class TopicWriter {
+
+    private final MetadataStore store;
+    private final Loop storeLoop;
+    private final RandomGenerator random;
+
+    public TopicWriter(MetadataStore store, Loop storeLoop, RandomGenerator random) {
+        this.store = store;
+        this.storeLoop = storeLoop;
+        this.random = random;
+    }
+
+    /**
+     * Creates a topic on the live brokers of {@code image}. Any thread.
+     *
+     * @param topic has a valid name and no assignment
+     * @param done receives NONE, or the error and its explanation; at once or on the store's loop
+     */
+    void create(NewTopic topic, MetadataImage image, BiConsumer<ErrorCode, String> done) {
+        String inMetrics = TopicNames.inMetrics(topic.name());
+        if (topic.replicationFactor() > image.brokers().size()) {
+            done.accept(ErrorCode.INVALID_REPLICATION_FACTOR, "fewer brokers are alive than it needs replicas");
+        } else if (image.topics().keySet().stream()
+                .anyMatch(other -> !other.equals(topic.name())
+                        && TopicNames.inMetrics(other).equals(inMetrics))) {
+            done.accept(ErrorCode.INVALID_TOPIC_EXCEPTION, "it differs from another topic only in '.' and '_'");
+        } else {
+            storeLoop.run(() -> write(topic, image, outcome -> done.accept(errorOf(outcome), outcome.toString())));
+        }
+    }
+
+    private void write(NewTopic topic, MetadataImage image, Consumer<Outcome<?>> done) {
+        Map<Integer, Assignment> assignments = new TreeMap<>();
+        new ReplicaPlacement(image.brokers().values())
+                .place(0, topic.partitions(), topic.replicationFactor(), random)
+                .forEach(replicas -> assignments.put(assignments.size(), Assignment.of(replicas)));
+        TopicNode node = new TopicNode(new Uuid(random.nextLong(), random.nextLong()), assignments);
+        ConfigEntity entity = ConfigEntity.topic(topic.name());
+        String path = StorePaths.config(entity);
+        byte[] settings = ConfigNode.encode(topic.configs());
+        store.read(path, leftOver -> {
+            if (!leftOver.isDone()) {
+                done.accept(leftOver);
+                return;
+            }
+            store.commit(
+                    List.of(
+                            leftOver.value().isPresent()
+                                    ? StoreOp.set(path, settings, StoreOp.ANY_VERSION)
+                                    : StoreOp.create(path, settings),
+                            ConfigChangeNode.notification(entity),
+                            StoreOp.create(StorePaths.topic(topic.name()), node.encode())),
+                    done::accept);
+        });
+    }
+
+    private static ErrorCode errorOf(Outcome<?> outcome) {
+        return outcome.error()
+                .map(error -> error == StoreError.NODE_EXISTS
+                        ? ErrorCode.TOPIC_ALREADY_EXISTS
+                        : ErrorCode.UNKNOWN_SERVER_ERROR)
+                .orElse(ErrorCode.NONE);
+    }
+}

@@ -1,0 +1,63 @@
+package io.moldau.config;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of authorisation.
+ *
+ * @param enabled whether ACLs are enforced; if not, every client may do everything
+ * @param superUsers the principals that may do everything, such as {@code User:admin}
+ * @param allowsIfNoAcl whether a resource to which no ACL applies is open to every client
+ */
+public record AuthorizerConfig(boolean enabled, Set<String> superUsers, boolean allowsIfNoAcl) {
+
+    /** The key of {@link #superUsers}. */
+    public static final String SUPER_USERS = "super.users";
+
+    /** The key of {@link #allowsIfNoAcl}. */
+    public static final String ALLOW_IF_NO_ACL = "allow.everyone.if.no.acl.found";
+
+    private static final String CLASS = "authorizer.class.name";
+
+    /** Kafka's authorizers of all versions, which decide alike. */
+    private static final List<String> CLASSES = List.of(
+            "kafka.security.authorizer.AclAuthorizer",
+            "kafka.security.auth.SimpleAclAuthorizer",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+
+    static AuthorizerConfig of(Settings settings, Review review) {
+        String name = settings.getString(CLASS);
+        if (name.isEmpty()) {
+            Stream.of(SUPER_USERS, ALLOW_IF_NO_ACL)
+                    .filter(settings::isSet)
+                    .forEach(key -> review.warning(key + " has no effect without " + CLASS));
+            return new AuthorizerConfig(false, Set.of(), false);
+        }
+        if (!CLASSES.contains(name)) {
+            review.problem(CLASS + "=" + name + ": Moldau loads no plug-ins; " + CLASSES.get(0)
+                    + " enforces the ACLs in ZooKeeper");
+        }
+        String url = settings.findString("authorizer.zookeeper.url");
+        if (url != null && !url.equals(settings.findString("zookeeper.connect"))) {
+            review.problem("authorizer.zookeeper.url=" + url
+                    + ": Moldau reads ACLs at zookeeper.connect only; copy them there and remove the key");
+        }
+        Set<String> superUsers = principals(settings.getString(SUPER_USERS));
+        if (!superUsers.stream().allMatch(principal -> principal.contains(":"))) {
+            review.problem(SUPER_USERS + "=" + settings.getString(SUPER_USERS)
+                    + ": must be principals between semicolons, such as User:admin;User:broker");
+        }
+        return new AuthorizerConfig(true, superUsers, settings.getBoolean(ALLOW_IF_NO_ACL));
+    }
+
+    /** Splits a value of {@code super.users} at its semicolons; the names of certificates contain commas. */
+    public static Set<String> principals(String value) {
+        return Stream.of(value.split(";"))
+                .map(String::strip)
+                .filter(principal -> !principal.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}
