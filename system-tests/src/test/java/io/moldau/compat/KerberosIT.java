@@ -117,7 +117,9 @@ class KerberosIT {
         fuzz(challenge, message -> {
             ClientMechanism.Exchange client = alice.begin("localhost");
             client.evaluate(new byte[0]);
-            assertThat(client.evaluate(message)).as("neither complete nor signed").isEmpty();
+            assertThat(client.evaluate(message))
+                    .as("neither complete nor signed")
+                    .isEmpty();
         });
         // DER that claims 2 GB, and DER of indefinite length that is nested 15,000 deep.
         for (String der :
