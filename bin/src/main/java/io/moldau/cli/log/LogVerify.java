@@ -83,7 +83,7 @@ public final class LogVerify implements Callable<Integer> {
             throw new Failure(
                     directory + " has no partitions; log.dirs of a broker's configuration names its directories");
         }
-        partitions.sort(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        partitions.sort(Comparator.naturalOrder());
         return partitions;
     }
 

@@ -42,7 +42,7 @@ public final class BrokerDrain extends BrokerPlanCommand {
         if (!layout.isAlive(broker)
                 && layout.partitions().stream()
                         .noneMatch(partition -> partition.from().contains(broker))) {
-            throw new Failure("there is no broker " + broker + "; " + layout.liveOnes());
+            throw new Failure("there is no broker " + broker + "; " + layout.describeLiveBrokers());
         }
         List<TopicPartition> stuck =
                 leadersOnly ? BrokerMoves.takeLeadership(layout, broker) : BrokerMoves.takeReplicas(layout, broker);

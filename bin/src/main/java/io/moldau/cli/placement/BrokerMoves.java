@@ -1,6 +1,6 @@
 package io.moldau.cli.placement;
 
-import io.moldau.cli.placement.Layout.Placed;
+import io.moldau.cli.placement.Layout.PartitionInfo;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ final class BrokerMoves {
      */
     static List<TopicPartition> takeReplicas(Layout layout, int broker) {
         List<TopicPartition> stuck = new ArrayList<>();
-        for (Placed partition : layout.partitions()) {
+        for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
             if (replicas.contains(broker)) {
                 List<Integer> others = without(replicas, broker);
@@ -47,7 +47,7 @@ final class BrokerMoves {
      */
     static List<TopicPartition> takeLeadership(Layout layout, int broker) {
         List<TopicPartition> stuck = new ArrayList<>();
-        for (Placed partition : layout.partitions()) {
+        for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
             if (replicas.contains(broker) && (partition.leader() == broker || replicas.get(0) == broker)) {
                 List<Integer> others = without(replicas, broker);
@@ -73,7 +73,7 @@ final class BrokerMoves {
      */
     static void giveShare(Layout layout, int broker) {
         double average = layout.averageLoad();
-        for (Placed partition : layout.partitions()) {
+        for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
             double weight = layout.weight(partition);
             if (!replicas.contains(broker) && layout.load(broker) + weight <= average) {
@@ -97,7 +97,7 @@ final class BrokerMoves {
     }
 
     /** Prefers the broker that leads the fewest partitions, if the current preferred leader leads two more. */
-    private static void preferFewest(Layout layout, Placed partition) {
+    private static void preferFewest(Layout layout, PartitionInfo partition) {
         List<Integer> replicas = layout.target(partition.id());
         replicas.stream()
                 .min(Comparator.comparing(layout::preferred))
@@ -107,7 +107,7 @@ final class BrokerMoves {
 
     /** Takes leadership from brokers that lead more, in all and of the same topic: a busy topic stays spread. */
     private static void giveLeadership(Layout layout, int broker) {
-        for (Placed partition : layout.partitions()) {
+        for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
             if (replicas.get(0) == broker && partition.inSync().contains(broker)) {
                 layout.place(partition.id(), replicas);

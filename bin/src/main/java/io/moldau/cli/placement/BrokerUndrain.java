@@ -32,7 +32,7 @@ public final class BrokerUndrain extends BrokerPlanCommand {
     @Override
     void plan(Layout layout, int broker) {
         if (!layout.isAlive(broker)) {
-            throw new Failure("broker " + broker + " is not running: start it first; " + layout.liveOnes());
+            throw new Failure("broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
         }
         BrokerMoves.giveShare(layout, broker);
     }

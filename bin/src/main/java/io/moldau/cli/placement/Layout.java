@@ -38,7 +38,7 @@ final class Layout {
      * @param inSync the current in-sync replicas
      * @param size in bytes
      */
-    record Placed(TopicPartition id, List<Integer> from, int leader, List<Integer> inSync, long size) {}
+    record PartitionInfo(TopicPartition id, List<Integer> from, int leader, List<Integer> inSync, long size) {}
 
     /** The load of a broker. */
     private static final class Load {
@@ -49,7 +49,7 @@ final class Layout {
 
     private final Map<Integer, @Nullable String> racks = new TreeMap<>();
     private final Map<Integer, Load> loads = new TreeMap<>();
-    private final NavigableMap<TopicPartition, Placed> partitions = new TreeMap<>();
+    private final NavigableMap<TopicPartition, PartitionInfo> partitions = new TreeMap<>();
     private final Map<TopicPartition, List<Integer>> targets = new HashMap<>();
     private final Map<TopicPartition, Reassignment> reassignments;
 
@@ -72,7 +72,8 @@ final class Layout {
                 TopicPartition id = new TopicPartition(topic.name(), each.partition());
                 Reassignment moving = reassignments.get(id);
                 List<Integer> replicas = moving == null ? each.replicas() : moving.target();
-                partitions.put(id, new Placed(id, replicas, each.leader(), each.inSync(), sizes.getOrDefault(id, 0L)));
+                partitions.put(
+                        id, new PartitionInfo(id, replicas, each.leader(), each.inSync(), sizes.getOrDefault(id, 0L)));
                 targets.put(id, replicas);
                 count(id, replicas, 1);
             }
@@ -81,7 +82,7 @@ final class Layout {
 
     /** Asks the cluster for its layout. */
     static Layout of(Admin admin) {
-        // First, because the replicas of a partition that is moving include those that it loses.
+        // Reads the reassignments first: the replicas of a moving partition include those being removed.
         Map<TopicPartition, Reassignment> reassignments =
                 ClusterOptions.await(admin.partitions().reassignments());
         return new Layout(
@@ -119,7 +120,7 @@ final class Layout {
     }
 
     /** Such as "the live ones are 1, 2, 3", for messages. */
-    String liveOnes() {
+    String describeLiveBrokers() {
         return "the live ones are "
                 + loads.keySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
@@ -134,13 +135,13 @@ final class Layout {
     }
 
     /** The partitions, largest first: the small ones then level out what the large ones leave. */
-    List<Placed> partitions() {
+    List<PartitionInfo> partitions() {
         return partitions.values().stream()
-                .sorted(Comparator.comparingLong(Placed::size).reversed().thenComparing(Placed::id))
+                .sorted(Comparator.comparingLong(PartitionInfo::size).reversed().thenComparing(PartitionInfo::id))
                 .toList();
     }
 
-    Placed partition(TopicPartition id) {
+    PartitionInfo partition(TopicPartition id) {
         return Objects.requireNonNull(partitions.get(id));
     }
 
@@ -169,7 +170,7 @@ final class Layout {
         count(id, replicas, 1);
     }
 
-    /** Plans another broker in the place of one. */
+    /** Plans to move one replica to another broker. */
     void replace(TopicPartition id, int old, int replacement) {
         List<Integer> replicas = new ArrayList<>(target(id));
         replicas.replaceAll(broker -> broker == old ? replacement : broker);
@@ -200,7 +201,7 @@ final class Layout {
     }
 
     /** What a replica of this partition adds to the {@link #load} of a broker. */
-    double weight(Placed partition) {
+    double weight(PartitionInfo partition) {
         return share(partition.size(), totalBytes()) + share(1, totalReplicas());
     }
 
@@ -213,8 +214,8 @@ final class Layout {
         return orNone(loads.get(broker)).preferred;
     }
 
-    /** The same among the partitions of this one's topic. */
-    long preferred(int broker, Placed partition) {
+    /** The same, counting only the topic of {@code partition}. */
+    long preferred(int broker, PartitionInfo partition) {
         String topic = partition.id().topic();
         return partitions
                 .subMap(new TopicPartition(topic, 0), true, new TopicPartition(topic, Integer.MAX_VALUE), true)

@@ -134,7 +134,7 @@ public final class PartitionReassign extends AdminCommand {
     private void place(Layout layout, TopicPartition partition, List<Integer> brokers) {
         for (int broker : brokers) {
             if (!layout.isAlive(broker)) {
-                throw new Failure("there is no live broker " + broker + "; " + layout.liveOnes());
+                throw new Failure("there is no live broker " + broker + "; " + layout.describeLiveBrokers());
             }
         }
         if (brokers.size() != new TreeSet<>(brokers).size() || brokers.isEmpty()) {

@@ -73,17 +73,17 @@ final class TimestampSearch {
     /** The first record with the largest timestamp, or the youngest one of the batch whose header claims to have it. */
     @Nullable
     TimestampedOffset maxTimestamp() throws IOException {
-        Segment maxTimestamp = null;
+        Segment newest = null;
         long largest = RecordBatch.NO_TIMESTAMP;
         for (int i = Math.max(0, segments.floor(fromOffset)); i < segments.size(); i++) {
             long timestamp = largestIn(segments.get(i));
             if (timestamp > largest) {
                 largest = timestamp;
-                maxTimestamp = segments.get(i);
+                newest = segments.get(i);
             }
         }
-        return maxTimestamp != null && maxTimestamp.seekTimestamp(cursor, largest, fromOffset)
-                ? search(maxTimestamp, this::youngestOf)
+        return newest != null && newest.seekTimestamp(cursor, largest, fromOffset)
+                ? search(newest, this::newestOf)
                 : null;
     }
 
@@ -116,16 +116,15 @@ final class TimestampSearch {
         return null;
     }
 
-    private @Nullable LogRecord youngestOf(RecordIterator records) {
-        LogRecord maxTimestamp = null;
+    private @Nullable LogRecord newestOf(RecordIterator records) {
+        LogRecord newest = null;
         while (records.hasNext()) {
             LogRecord record = records.next();
-            if (record.offset() >= fromOffset
-                    && (maxTimestamp == null || record.timestamp() > maxTimestamp.timestamp())) {
-                maxTimestamp = record;
+            if (record.offset() >= fromOffset && (newest == null || record.timestamp() > newest.timestamp())) {
+                newest = record;
             }
         }
-        return maxTimestamp;
+        return newest;
     }
 
     /**

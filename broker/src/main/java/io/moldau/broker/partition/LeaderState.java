@@ -189,13 +189,13 @@ final class LeaderState {
     /**
      * Reads for a follower. The offset that it requests tells which records it has, and may raise the high watermark.
      *
-     * @throws ApiException to be answered
+     * @throws ApiException with the error for the response
      */
     ReadResult read(Replica replica, ReadRequest request) {
         requireFollower(replica, request.currentLeaderEpoch());
-        ReadResult checkPosition = LogReading.checkPosition(log, request);
-        if (checkPosition != null) {
-            return checkPosition;
+        ReadResult mismatch = LogReading.checkPosition(log, request);
+        if (mismatch != null) {
+            return mismatch;
         }
         onFetch(replica, request.offset(), request.logStartOffset());
         advanceHighWatermark();

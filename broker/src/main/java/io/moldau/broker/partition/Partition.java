@@ -241,7 +241,7 @@ public final class Partition {
      *
      * @param offset −1 for the high watermark
      * @param reply runs on this loop, once, now or later
-     * @throws ApiException to be answered
+     * @throws ApiException with the error for the response
      */
     public void deleteRecordsBefore(long offset, int timeoutMs, DeletionReply reply) {
         LeaderState leading = leading(UNKNOWN_EPOCH);

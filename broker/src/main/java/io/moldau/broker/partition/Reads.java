@@ -22,7 +22,7 @@ public final class Reads {
     interface Leadership {
 
         /**
-         * The leadership, for a request with this leader epoch, or −1.
+         * The leader's state, after a check of the request's leader epoch; −1 skips the check.
          *
          * @throws ApiException if this replica does not lead, or leads in another epoch
          */
@@ -65,9 +65,9 @@ public final class Reads {
                 return ReadResult.redirect(log.highWatermark(), log.logStartOffset(), closer);
             }
         }
-        ReadResult checkPosition = LogReading.checkPosition(log, request);
-        if (checkPosition != null) {
-            return checkPosition;
+        ReadResult mismatch = LogReading.checkPosition(log, request);
+        if (mismatch != null) {
+            return mismatch;
         }
         return consumer.readCommitted()
                 ? LogReading.committedRecords(log, request)
@@ -81,8 +81,8 @@ public final class Reads {
     /**
      * Finds an offset by timestamp.
      *
-     * @throws ApiException to be answered; OFFSET_NOT_AVAILABLE for a consumer while this leader is not sure of its
-     *     high watermark (KIP-207)
+     * @throws ApiException with the error for the response; OFFSET_NOT_AVAILABLE for a consumer while this leader is
+     *     not sure of its high watermark (KIP-207)
      */
     public TimestampedOffset findOffset(Reader reader, long timestamp, int currentLeaderEpoch) {
         if (reader instanceof Reader.Consumer consumer && isReadableFollowerFor(consumer)) {
@@ -107,14 +107,17 @@ public final class Reads {
      * before records had timestamps.
      *
      * @param timestamp of the last append; −1 for any, −2 for the log's start alone
-     * @throws ApiException to be answered
+     * @throws ApiException with the error for the response
      */
     public List<Long> findSegments(long timestamp, int maxOffsets) {
         leadership.in(UNKNOWN_EPOCH);
         return OffsetLookup.findSegments(log, timestamp, maxOffsets, clock.wallMs());
     }
 
-    /** The end offset of an epoch in this log (KIP-101, KIP-279). Throws an {@link ApiException} to be answered. */
+    /**
+     * The end offset of an epoch in this log (KIP-101, KIP-279). Throws an {@link ApiException} with the error for the
+     * response.
+     */
     public EpochEnd endOfEpoch(int leaderEpoch, int currentLeaderEpoch) {
         leadership.in(currentLeaderEpoch);
         return log.endOfEpoch(leaderEpoch);

@@ -25,7 +25,7 @@ final class RecordDeletions {
      *
      * @param offset −1 for the high watermark
      * @return the first offset that remains
-     * @throws ApiException to be answered
+     * @throws ApiException with the error for the response
      */
     long deleteBefore(long offset) {
         if (log.config().compaction().enabled() && !log.config().retention().enabled()) {

@@ -8,12 +8,10 @@ import io.moldau.protocol.message.TransactionLogKey;
 import io.moldau.protocol.message.TransactionLogValue;
 import io.moldau.protocol.message.TransactionLogValue.PartitionsSchema;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +66,7 @@ public final class TransactionRecordFormat implements RecordFormat<TransactionRe
     }
 
     private static List<PartitionsSchema> topics(Set<TopicPartition> partitions) {
-        Map<String, List<Integer>> topics = new TreeMap<>();
-        partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
-                .add(partition.partition()));
+        Map<String, List<Integer>> topics = TopicPartition.byTopic(partitions, TopicPartition::partition);
         return topics.entrySet().stream()
                 .map(topic -> new PartitionsSchema(topic.getKey(), topic.getValue()))
                 .toList();

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +26,7 @@ final class StickyUserData {
     private StickyUserData() {}
 
     static ByteBuffer write(OwnedPartitions held) {
-        Map<String, List<Integer>> byTopic = new TreeMap<>();
-        for (TopicPartition partition : held.partitions()) {
-            byTopic.computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
-                    .add(partition.partition());
-        }
+        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(held.partitions(), TopicPartition::partition);
         ByteBuf out = Unpooled.buffer();
         out.writeInt(byTopic.size());
         byTopic.forEach((topic, partitions) -> {

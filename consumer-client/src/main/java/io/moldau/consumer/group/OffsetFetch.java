@@ -10,12 +10,10 @@ import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.OffsetFetchResponse;
 import io.moldau.protocol.transport.client.CoordinatorClient;
 import io.moldau.protocol.transport.client.CoordinatorClient.Reply;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds OffsetFetch requests and reads their responses. */
@@ -36,11 +34,7 @@ final class OffsetFetch {
 
     static CoordinatorClient.Request<OffsetFetchResponse> request(
             String groupId, Collection<TopicPartition> partitions, int timeoutMs, Reply<OffsetFetchResponse> reply) {
-        Map<String, List<Integer>> byTopic = new TreeMap<>();
-        for (TopicPartition partition : partitions) {
-            byTopic.computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
-                    .add(partition.partition());
-        }
+        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(partitions, TopicPartition::partition);
         return new CoordinatorClient.Request<>(
                 ApiKey.OFFSET_FETCH,
                 MIN_VERSION,

@@ -37,12 +37,12 @@ public final class PartitionCreation {
      */
     public static Decision<List<Result<String>>> decide(
             ClusterImage image, List<NewPartitions> requests, boolean validateOnly, RandomGenerator random) {
-        PartitionCreation growth = new PartitionCreation(image, random);
+        PartitionCreation creation = new PartitionCreation(image, random);
         List<Result<String>> results = new ArrayList<>(requests.size());
         for (NewPartitions request : requests) {
-            results.add(growth.grow(request));
+            results.add(creation.grow(request));
         }
-        return validateOnly ? Decision.none(results) : growth.builder.answer(results);
+        return validateOnly ? Decision.none(results) : creation.builder.answer(results);
     }
 
     private Result<String> grow(NewPartitions request) {

@@ -39,8 +39,7 @@ public final class ReplicationFactorIncrease {
      */
     public static Map<TopicPartition, Optional<List<Integer>>> targets(
             ClusterImage image, Map<String, Integer> replicationFactors) {
-        Map<TopicPartition, Optional<List<Integer>>> targets =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+        Map<TopicPartition, Optional<List<Integer>>> targets = new TreeMap<>();
         replicationFactors.forEach((name, replicationFactor) -> {
             TopicImage topic = image.topic(name);
             if (topic != null && !image.deleting().contains(name)) {

@@ -148,9 +148,7 @@ final class BrokerMessages {
 
     /** Asks where the logs of some partitions end. */
     DescribeLogEndsRequest describeLogEnds(BrokerRegistration to, Collection<TopicPartition> partitions) {
-        Map<String, List<Integer>> byTopic = new TreeMap<>();
-        partitions.forEach(key ->
-                byTopic.computeIfAbsent(key.topic(), topic -> new ArrayList<>()).add(key.partition()));
+        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(partitions, TopicPartition::partition);
         return DescribeLogEndsRequest.builder()
                 .controllerEpoch(image.controllerEpoch())
                 .brokerEpoch(to.epoch())
