@@ -44,7 +44,8 @@ public final class ClusterAdmin implements Admin {
     private final int timeoutMs;
 
     private ClusterAdmin(ClientConfig config) {
-        this.runtime = ClientRuntime.start("moldau-admin", (where, cause) -> LOG.error("defect on {}", where, cause));
+        this.runtime =
+                ClientRuntime.start("moldau-admin", config, (where, cause) -> LOG.error("defect on {}", where, cause));
         this.client = runtime.newClient(config, false);
         this.router = new RequestRouter(client, runtime.clock(), config);
         this.timeoutMs = config.requestTimeoutMs();

@@ -14,7 +14,6 @@ import io.moldau.broker.log.store.OpeningProgress;
 import io.moldau.broker.log.store.StoreReport;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Partitions;
@@ -32,6 +31,7 @@ import io.moldau.controller.store.ProducerIdBlock;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Distribution;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
@@ -61,6 +61,7 @@ public final class Broker {
     private final BrokerPorts ports;
     private final BrokerLifecycle membership;
     private final Configs configs;
+    private final SecurityGraph security;
     private final ReplicationQuotas quotas;
     private final Coordinators<GroupShard> groups;
     private final TransactionGraph transactions;
@@ -81,14 +82,16 @@ public final class Broker {
     Broker(
             int id,
             String clusterId,
-            BrokerConfig properties,
-            StoredConfigs stored,
+            Configs configs,
+            SecurityGraph security,
             ConfigFeed feed,
             BrokerPorts ports,
             StoreMetrics storeMetrics,
             BrokerLifecycle membership) {
         this.id = id;
-        this.configs = Configs.of(id, properties, stored);
+        this.configs = configs;
+        this.security = security;
+        ClientSecurity interBroker = security.listeners().interBroker();
         this.config = configs.broker().get();
         this.ports = ports;
         this.membership = membership;
@@ -96,10 +99,18 @@ public final class Broker {
         this.metadata = new MetadataCache(ports.home());
         this.registration = new Registration(id, ports, membership, metadata);
         ReplicationGraph replication = new ReplicationGraph(
-                id, config, ports, metadata, quotas, this::proposeIsr, this::onSuspect, new FetcherMetrics());
+                id,
+                config,
+                ports,
+                interBroker,
+                metadata,
+                quotas,
+                this::proposeIsr,
+                this::onSuspect,
+                new FetcherMetrics());
         GroupCoordinatorKind groupKind = new GroupCoordinatorKind(config.groups(), ports.clock(), ports::random);
         this.groups = new Coordinators<>(groupKind, config.coordinator(), ports.partitionLoops(), ports.clock());
-        Dialer dialer = ControlPlane.dialer(id, config, ports);
+        Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
         this.partitions = new Partitions(
                 id,
@@ -143,6 +154,7 @@ public final class Broker {
                 logs,
                 metadata,
                 configs,
+                security,
                 quotas,
                 sessions,
                 groups,
@@ -247,7 +259,7 @@ public final class Broker {
     }
 
     private List<Endpoint> bind() {
-        server.start();
+        server.start(security.listeners().secured());
         return config.network().advertised().stream()
                 .map(endpoint -> endpoint.resolved(ports.hostName(), server.port(endpoint.listener())))
                 .toList();

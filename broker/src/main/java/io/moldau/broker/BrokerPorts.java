@@ -8,6 +8,7 @@ import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.SecurityPort;
 import io.moldau.protocol.transport.Transport;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ public record BrokerPorts(
         List<? extends Loop> partitionLoops,
         Background background,
         Transport transport,
+        SecurityPort security,
         MetadataStore store,
         List<Disk> disks,
         Supplier<String> hostName,
@@ -60,6 +62,7 @@ public record BrokerPorts(
                 partitionLoops,
                 background,
                 transport,
+                security,
                 new MeasuredStore(store, clock, metrics),
                 disks,
                 hostName,

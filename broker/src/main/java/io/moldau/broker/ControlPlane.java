@@ -32,6 +32,7 @@ import io.moldau.protocol.message.AllocateProducerIdsRequest;
 import io.moldau.protocol.message.AlterPartitionRequest;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ControlledShutdownRequest;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
@@ -114,14 +115,15 @@ final class ControlPlane {
     }
 
     /** Opens connections to other brokers. */
-    static Dialer dialer(int id, BrokerConfig config, BrokerPorts ports) {
+    static Dialer dialer(int id, BrokerConfig config, BrokerPorts ports, ClientSecurity security) {
         int timeoutMs = config.control().timeoutMs();
         RpcOptions options = new RpcOptions(
                 Integer.toString(id),
                 Math.min(DIAL_TIMEOUT_MS, timeoutMs),
                 timeoutMs,
                 MAX_REQUESTS_IN_FLIGHT,
-                ConnectionOptions.defaults());
+                ConnectionOptions.defaults(),
+                security);
         return new Dialer(ports.transport(), ports.clock(), ports.home(), options);
     }
 

@@ -79,6 +79,7 @@ record Handlers(
         LogStore logs,
         MetadataCache metadata,
         Configs configs,
+        SecurityGraph security,
         ReplicationQuotas quotas,
         FetchSessionCache sessions,
         Coordinators<GroupShard> groups,

@@ -14,6 +14,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.ClientSecurity;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a broker's graph that replicates records between brokers. Immutable; used on all partition loops. */
@@ -21,6 +22,7 @@ record ReplicationGraph(
         int brokerId,
         BrokerConfig config,
         BrokerPorts ports,
+        ClientSecurity security,
         MetadataCache metadata,
         ReplicationQuotas quotas,
         IsrChanges isrChanges,
@@ -45,6 +47,7 @@ record ReplicationGraph(
                 config.replication(),
                 this::address,
                 ports.transport(),
+                security,
                 ports.clock(),
                 ports.random(),
                 quotas.followers(),

@@ -78,12 +78,13 @@ final class Startup {
         StoredConfigs stored = new StoredConfigs(ports.home());
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         return Steps.<Boolean>call(done -> membership.follow(feed, () -> done.accept(true, null)))
-                .thenApply(known -> {
+                .thenApply(known -> Configs.of(brokerId, config, stored))
+                .thenCompose(configs -> SecurityGraph.open(configs, ports).thenApply(security -> {
                     Broker broker =
-                            new Broker(brokerId, clusterId, config, stored, feed, ports, storeMetrics, membership);
+                            new Broker(brokerId, clusterId, configs, security, feed, ports, storeMetrics, membership);
                     created.accept(broker);
                     return broker;
-                });
+                }));
     }
 
     private CompletableFuture<Integer> brokerId(BrokerIdentity identity) {

@@ -2,6 +2,7 @@ package io.moldau.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -10,6 +11,7 @@ import java.util.Map;
  * @param bootstrapServers brokers to connect to first, at least one; not resolved
  * @param sendBufferBytes SO_SNDBUF, -1 for the system's default
  * @param receiveBufferBytes SO_RCVBUF, -1 for the system's default
+ * @param settings all keys by name, for those of TLS and SASL
  */
 public record ClientConfig(
         List<HostPort> bootstrapServers,
@@ -24,7 +26,9 @@ public record ClientConfig(
         long retryBackoffMs,
         long retryBackoffMaxMs,
         int sendBufferBytes,
-        int receiveBufferBytes) {
+        int receiveBufferBytes,
+        SecurityProtocol securityProtocol,
+        Settings settings) {
 
     /**
      * Reads and validates the properties of a client that neither produces nor consumes.
@@ -64,7 +68,9 @@ public record ClientConfig(
                 settings.getLong("retry.backoff.ms"),
                 settings.getLong("retry.backoff.max.ms"),
                 settings.getInt("send.buffer.bytes"),
-                settings.getInt("receive.buffer.bytes"));
+                settings.getInt("receive.buffer.bytes"),
+                SecurityProtocol.valueOf(settings.getString("security.protocol").toUpperCase(Locale.ROOT)),
+                settings);
     }
 
     private static List<HostPort> bootstrapServers(Settings settings, Review review) {

@@ -1,7 +1,6 @@
 package io.moldau.config;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ final class ListenerParser {
     private static final Pattern ENDPOINT =
             Pattern.compile("([A-Za-z0-9_.-]+)://(?:\\[([^\\]]*)]|([^:/]*)):(\\d{1,5})");
     private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-    private static final Set<SecurityProtocol> SERVED = EnumSet.of(SecurityProtocol.PLAINTEXT);
 
     private final Settings settings;
     private final Review review;
@@ -57,10 +55,6 @@ final class ListenerParser {
         List<Endpoint> endpoints = endpoints("listeners");
         Set<String> addresses = new HashSet<>();
         for (Endpoint endpoint : endpoints) {
-            if (!SERVED.contains(endpoint.security())) {
-                review.problem("listeners=" + endpoint + ": " + endpoint.security()
-                        + " is not supported yet, only PLAINTEXT is");
-            }
             if (endpoint.port() != 0 && !addresses.add(endpoint.hostAndPort())) {
                 review.problem("listeners=" + endpoint + ": another listener has this address");
             }

@@ -13,6 +13,16 @@ public enum SecurityProtocol {
         this.id = (short) id;
     }
 
+    /** Whether connections are encrypted. */
+    public boolean hasTls() {
+        return this == SSL || this == SASL_SSL;
+    }
+
+    /** Whether clients authenticate with SASL. */
+    public boolean hasSasl() {
+        return this == SASL_PLAINTEXT || this == SASL_SSL;
+    }
+
     /** The id in UpdateMetadata and other requests. */
     public short id() {
         return id;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,18 @@ public final class Settings {
                 null);
     }
 
+    /** These settings with other values in place of the dynamic settings of this broker alone. */
+    Settings withOwn(UnaryOperator<Map<String, String>> change) {
+        return new Settings(
+                table,
+                layers.stream()
+                        .map(layer -> layer.source() == ConfigSource.DYNAMIC_BROKER_CONFIG
+                                ? new Layer(layer.source(), change.apply(layer.values()))
+                                : layer)
+                        .toList(),
+                base);
+    }
+
     /** A topic's overrides, based on its broker's settings. The caller has validated them. */
     static Settings ofTopic(Map<String, String> overrides, Settings broker) {
         Layer layer = new Layer(ConfigSource.DYNAMIC_TOPIC_CONFIG, Map.copyOf(overrides));
@@ -90,6 +103,11 @@ public final class Settings {
     public boolean isSet(String name) {
         table.get(name);
         return layers.stream().anyMatch(layer -> layer.values().containsKey(name));
+    }
+
+    /** Whether this key is set for one listener, with its prefix. */
+    boolean isSetFor(String listener, String name) {
+        return layers.stream().anyMatch(layer -> layer.values().containsKey(KeyTable.prefixOf(listener) + name));
     }
 
     /** The values set by the strongest source: a topic's overrides, a broker's properties. Without defaults. */

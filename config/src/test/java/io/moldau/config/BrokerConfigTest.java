@@ -84,7 +84,7 @@ class BrokerConfigTest {
         BrokerConfig config = BrokerConfig.of(Map.of(
                 "my.plugin.colour", "red",
                 "num.partitions", "2",
-                "ssl.protocol", "TLSv1.3",
+                "ssl.secure.random.implementation", "DRBG",
                 "super.users", "User:admin",
                 "retention.ms", "1",
                 "sasl.jaas.config", "hunter2 ${vault:a:b}"));
@@ -95,7 +95,7 @@ class BrokerConfigTest {
                         "retention.ms is a key of topics and has no effect on a broker: log.retention.ms is the default"
                                 + " of all topics",
                         "sasl.jaas.config: no config provider has a value for ${vault:a:b}",
-                        "ssl.protocol is accepted, but has no effect in Moldau yet",
+                        "ssl.secure.random.implementation is accepted, but has no effect in Moldau yet",
                         "super.users has no effect without authorizer.class.name");
         assertThat(config.settings().entries())
                 .as("all settings are described, without values that may be secret")
@@ -146,7 +146,7 @@ class BrokerConfigTest {
                 "listener.name.internal.ssl.keystore.location", "/k",
                 "listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config", "secret"));
 
-        assertThat(config.warnings()).hasSize(2).allMatch(w -> w.endsWith("has no effect in Moldau yet"));
+        assertThat(config.warnings()).isEmpty();
     }
 
     @Test
@@ -208,7 +208,7 @@ class BrokerConfigTest {
                 .asString()
                 .startsWith("advertised.listeners=PLAINTEXT://0.0.0.0:9092: clients cannot connect to 0.0.0.0")
                 .contains("PLAINTEXT://localhost:9092");
-        assertThat(problems("listeners", "SSL://:9092")).first().asString().contains("only PLAINTEXT is");
+        assertThat(problems("listeners", "SSL://:9092")).first().asString().contains("no advertised listener");
         assertThat(problems("listeners", "PLAINTEXT:9092")).first().asString().contains("must be NAME://host:port");
         assertThat(problems("listeners", "PLAINTEXT://h:70000"))
                 .first()

@@ -197,6 +197,6 @@ class BrokerOverridesTest {
         assertThat(entry(config, "listeners").value()).isEqualTo("SSL://:9");
         assertThat(config.network().listeners()).hasToString("[PLAINTEXT://:9092]");
         assertThat(TopicConfig.of(Map.of(), config).segments().maxBytes()).isEqualTo(77);
-        assertThat(ignored).isNotEmpty().first().asString().contains("only PLAINTEXT is");
+        assertThat(ignored).isNotEmpty().first().asString().contains("no advertised listener");
     }
 }

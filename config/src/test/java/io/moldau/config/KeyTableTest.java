@@ -30,6 +30,8 @@ class KeyTableTest {
                         entry("log.message.timestamp.after.max.ms", "9223372036854775807 -> 3600000"),
                         entry("moldau.coordinator.checkpoint.interval.ms", "unknown to Kafka"),
                         entry("moldau.coordinator.checkpoint.records", "unknown to Kafka"),
+                        entry("moldau.authentication.timeout.ms", "unknown to Kafka"),
+                        entry("moldau.http.client.config", "unknown to Kafka"),
                         entry("moldau.http.host", "unknown to Kafka"),
                         entry("moldau.http.messages.enable", "unknown to Kafka"),
                         entry("moldau.http.names", "unknown to Kafka"),

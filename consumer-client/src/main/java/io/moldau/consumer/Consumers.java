@@ -38,7 +38,7 @@ public final class Consumers {
     public static <K, V> Consumer<K, V> open(
             ConsumerConfig config, Deserializer<? extends K> keys, Deserializer<? extends V> values) {
         BackgroundEvents events = new BackgroundEvents(SystemClock.INSTANCE);
-        ClientRuntime runtime = ClientRuntime.start("consumer", (where, cause) -> {
+        ClientRuntime runtime = ClientRuntime.start("consumer", config.client(), (where, cause) -> {
             LOG.error("defect on {}", where, cause);
             events.fail(cause);
         });
@@ -64,10 +64,11 @@ public final class Consumers {
 
     /** Wraps a runtime so that closing it unregisters the MBeans. */
     private static ClientRuntime withMetrics(ClientRuntime runtime, ClientMetrics metrics) {
-        return new ClientRuntime(runtime.loop(), runtime.clock(), runtime.transport(), runtime.random(), () -> {
-            metrics.close();
-            runtime.close();
-        });
+        return new ClientRuntime(
+                runtime.loop(), runtime.clock(), runtime.transport(), runtime.random(), runtime.security(), () -> {
+                    metrics.close();
+                    runtime.close();
+                });
     }
 
     private static <K, V> Consumer<K, V> on(

@@ -22,8 +22,8 @@ public final class Producers {
      */
     public static <K, V> Producer<K, V> open(
             ProducerConfig config, Serializer<? super K> keySerializer, Serializer<? super V> valueSerializer) {
-        ClientRuntime runtime =
-                ClientRuntime.start("producer", (where, cause) -> LOG.error("defect on {}", where, cause));
+        ClientRuntime runtime = ClientRuntime.start(
+                "producer", config.client(), (where, cause) -> LOG.error("defect on {}", where, cause));
         ClientMetrics metrics = new ClientMetrics("producer", config.client().clientId(), runtime.clock());
         metrics.show(ManagementFactory.getPlatformMBeanServer());
         return on(runtime, metrics, config, keySerializer, valueSerializer);

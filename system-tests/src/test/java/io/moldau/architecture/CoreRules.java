@@ -161,6 +161,7 @@ final class CoreRules {
                         in("protocol.generator"),
                         in("protocol.runtime.system"),
                         in("protocol.security.sasl"),
+                        in("protocol.security.system"),
                         in("protocol.transport.netty"),
                         in("broker.log.file"),
                         in("controller.store.zookeeper"))))

@@ -5,6 +5,7 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.config.BrokerConfig;
+import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimLoop;
@@ -175,6 +176,7 @@ public final class SimNode {
                 loops,
                 started.background(),
                 world.network().transport(host(), started, loops),
+                SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
                 connected,
                 List.copyOf(disks),
                 this::host,

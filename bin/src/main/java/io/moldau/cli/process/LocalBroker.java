@@ -19,6 +19,7 @@ import io.moldau.http.BrokerHttp;
 import io.moldau.protocol.runtime.FaultHandler;
 import io.moldau.protocol.runtime.system.NettyLoops;
 import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,6 +135,7 @@ final class LocalBroker implements RunningBroker {
                 loops.partitions(),
                 loops.background(),
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
+                SystemSecurity.INSTANCE,
                 new ZkMetadataStore(
                         loops.controller(),
                         address,

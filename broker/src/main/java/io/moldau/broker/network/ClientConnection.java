@@ -5,10 +5,8 @@ import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
-import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.transport.Frames;
 import io.moldau.protocol.wire.InvalidFrameException;
 import io.moldau.protocol.wire.WireReader;
@@ -17,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,7 @@ final class ClientConnection implements ConnectionHandler {
 
     private final Loop loop;
     private final InetSocketAddress peer;
-    private final FrameBudget budget;
+    private final Authenticator authenticator;
     private final Clock clock;
     private final ListenerMetrics metrics;
     private final Consumer<ClientConnection> onEnd;
@@ -67,29 +66,22 @@ final class ClientConnection implements ConnectionHandler {
 
     /**
      * @param maxIdleMs how long the connection may be idle; less than 1 for no limit
-     * @param metrics of the listener on this loop
      * @param onEnd notified when the connection has ended
      */
     ClientConnection(
             Loop loop,
             InetSocketAddress peer,
-            RequestHandler handler,
-            FrameBudget budget,
-            Clock clock,
+            Authenticator.Listener listener,
             long maxIdleMs,
-            ListenerMetrics metrics,
             Consumer<ClientConnection> onEnd) {
         this.loop = loop;
         this.peer = peer;
-        this.unanswered = new RequestOrder(handler);
-        this.budget = budget;
-        this.clock = clock;
+        this.authenticator = new Authenticator(listener, peer);
+        this.unanswered = new RequestOrder(authenticator);
+        this.clock = listener.clock();
         this.held = new HoldTime(clock);
-        this.idle = new IdleTimeout(loop, clock, maxIdleMs, () -> {
-            metrics.connections().increment(ConnectionMetric.EXPIRED);
-            closeNow();
-        });
-        this.metrics = metrics;
+        this.idle = new IdleTimeout(loop, clock, maxIdleMs, this::closeNow);
+        this.metrics = listener.metrics();
         this.onEnd = onEnd;
     }
 
@@ -105,8 +97,8 @@ final class ClientConnection implements ConnectionHandler {
         return metrics.listener();
     }
 
-    Identity identity() {
-        return Identity.ANONYMOUS;
+    Authenticator authenticator() {
+        return authenticator;
     }
 
     Software software() {
@@ -135,15 +127,25 @@ final class ClientConnection implements ConnectionHandler {
         connection = opened;
         LOG.debug("{} connected to {}", peer, listener());
         idle.start();
+        authenticator.onOpen(opened, this::updateReading);
         if (shuttingDown) {
             closeNow();
         }
     }
 
     @Override
+    public void onHandshake(@Nullable X500Principal subject) {
+        authenticator.onHandshake(subject);
+    }
+
+    @Override
     public void onFrame(ByteBuf frame) {
         idle.restart();
         held.restart();
+        if (authenticator.takes(frame)) {
+            updateReading();
+            return;
+        }
         WireReader reader = new WireReader(frame);
         RequestHeader header;
         try {
@@ -168,7 +170,7 @@ final class ClientConnection implements ConnectionHandler {
     }
 
     void frameReleased(int bytes) {
-        budget.release(bytes);
+        authenticator.budget().release(bytes);
     }
 
     /**
@@ -299,6 +301,7 @@ final class ClientConnection implements ConnectionHandler {
                     && !shuttingDown
                     && !unanswered.isHolding()
                     && unanswered.size() + unsent.size() < MAX_UNANSWERED
+                    && authenticator.acceptsFrame(unanswered.size() + unsent.size())
                     && connection.isWritable();
             // May deliver frames before it returns, and with them change all of this.
             connection.setReading(reading);
@@ -340,11 +343,7 @@ final class ClientConnection implements ConnectionHandler {
     public void onClosed(@Nullable Throwable cause) {
         connection = null;
         idle.cancel();
-        if (cause == null) {
-            LOG.debug("{} disconnected", peer);
-        } else {
-            LOG.info("lost the connection of {}: {}", peer, cause.toString());
-        }
+        authenticator.onClosed(cause);
         unanswered.clear().forEach(Request::abandon);
         onEnd.accept(this);
     }

@@ -4,8 +4,12 @@ package io.moldau.broker.network;
 public enum ConnectionMetric {
     CREATED,
     CLOSED,
-    /** Closed because nothing happened for too long. */
+    /** Closed because the client sent a request after the end of its SASL session. */
     EXPIRED,
+    AUTHENTICATED,
+    AUTHENTICATION_FAILED,
+    REAUTHENTICATED,
+    REAUTHENTICATION_FAILED,
     BYTES_IN,
     BYTES_OUT,
     REQUESTS,

@@ -2,6 +2,7 @@ package io.moldau.broker.network;
 
 import io.moldau.broker.acl.Access;
 import io.moldau.broker.network.DeprecatedRequests.Software;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.RequestHeader;
@@ -116,7 +117,12 @@ public final class Request {
 
     /** Who the client is; {@link Identity#ANONYMOUS} if it has not authenticated. */
     public Identity identity() {
-        return connection.identity();
+        return connection.authenticator().identity();
+    }
+
+    /** The security protocol of the listener. */
+    public SecurityProtocol securityProtocol() {
+        return connection.authenticator().protocol();
     }
 
     /** What the client may do; known when a handler has the request. */

@@ -2,6 +2,7 @@ package io.moldau.broker.network;
 
 import io.moldau.config.Endpoint;
 import io.moldau.config.NetworkConfig;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.ConnectionHandler;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,6 +47,7 @@ public final class SocketServer {
     private final RequestMemory brokerMemory;
 
     private final AtomicBoolean reviewing = new AtomicBoolean();
+    private final long heapBytes;
     private final List<ListenerMetrics> metrics;
     private final Map<String, Transport.Listener> bound = new LinkedHashMap<>();
     private final AtomicLong accepted = new AtomicLong();
@@ -74,6 +77,7 @@ public final class SocketServer {
         this.handler = handler;
         this.limits = new ConnectionLimits(config);
         this.loops = loops;
+        this.heapBytes = heapBytes;
         this.metrics = config.listeners().stream()
                 .flatMap(endpoint -> IntStream.range(0, loops.size())
                         .mapToObj(loop -> new ListenerMetrics(endpoint.listener(), loop)))
@@ -95,22 +99,28 @@ public final class SocketServer {
     /**
      * Binds every listener; connections are accepted from now on. Blocks: not for loops.
      *
+     * @param secured by name, every listener whose protocol is not PLAINTEXT
      * @throws java.io.UncheckedIOException if an address cannot be bound; the other listeners are closed again
      */
-    public void start() {
+    public void start(Map<String, ListenerSecurity> secured) {
         try {
             for (Endpoint endpoint : config.listeners()) {
+                ListenerSecurity security = endpoint.security() == SecurityProtocol.PLAINTEXT
+                        ? ListenerSecurity.PLAINTEXT
+                        : Objects.requireNonNull(secured.get(endpoint.listener()));
                 ConnectionOptions options = new ConnectionOptions(
                         config.maxRequestBytes(),
                         config.sendBufferBytes(),
                         config.receiveBufferBytes(),
-                        memoryOf(endpoint.listener()));
+                        memoryOf(endpoint.listener()),
+                        security.tls());
+                List<Authenticator.Listener> byLoop = byLoop(endpoint.listener(), security, options);
                 Transport.Listener listener = transport.listen(
                         endpoint.host(),
                         endpoint.port(),
                         config.listenBacklog(),
                         options,
-                        (peer, loop) -> accept(endpoint.listener(), peer, loop));
+                        (peer, loop) -> accept(byLoop.get(loops.indexOf(loop)), peer, loop));
                 bound.put(endpoint.listener(), listener);
                 LOG.info("listening on {}", endpoint.resolved(() -> "*", listener.port()));
             }
@@ -167,15 +177,24 @@ public final class SocketServer {
         return metrics;
     }
 
-    private ListenerMetrics metricsOf(String listener, Loop loop) {
-        int number = loops.indexOf(loop);
+    /** The unauthenticated connections of all listeners and loops share a quarter of the heap evenly. */
+    private List<Authenticator.Listener> byLoop(String listener, ListenerSecurity security, ConnectionOptions options) {
+        long shareBytes = heapBytes / 4 / metrics.size();
+        int maxFrameBytes = security.limits().maxFrameBytes();
         return metrics.stream()
-                .filter(each -> each.loop() == number && each.listener().equals(listener))
-                .findFirst()
-                .orElseThrow();
+                .filter(each -> each.listener().equals(listener))
+                .map(each -> new Authenticator.Listener(
+                        security,
+                        options,
+                        new UnauthenticatedConnections(clock, shareBytes, maxFrameBytes),
+                        each,
+                        handler,
+                        clock))
+                .toList();
     }
 
-    private @Nullable ConnectionHandler accept(String listener, InetSocketAddress peer, Loop loop) {
+    private @Nullable ConnectionHandler accept(Authenticator.Listener shared, InetSocketAddress peer, Loop loop) {
+        String listener = shared.metrics().listener();
         if (limitMs != null) {
             return null;
         }
@@ -183,18 +202,15 @@ public final class SocketServer {
             LOG.info("refusing a connection of {}: too many connections are open", peer);
             return null;
         }
+        if (!shared.unauthenticated().makeRoom(peer.getAddress())) {
+            limits.release(peer.getAddress(), config.isForBrokersAlone(listener));
+            LOG.info("refusing a connection of {}: too many connections wait for their authentication", peer);
+            return null;
+        }
         long number = accepted.incrementAndGet();
-        ListenerMetrics counted = metricsOf(listener, loop);
-        counted.connections().increment(ConnectionMetric.CREATED);
-        ClientConnection connection = new ClientConnection(
-                loop,
-                peer,
-                handler,
-                memoryOf(listener),
-                clock,
-                config.maxIdleMs(),
-                counted,
-                gone -> ended(number, gone));
+        shared.metrics().connections().increment(ConnectionMetric.CREATED);
+        ClientConnection connection =
+                new ClientConnection(loop, peer, shared, config.maxIdleMs(), gone -> ended(number, gone));
         connections.put(number, connection);
         shutDownIfClosing(connection);
         return connection;

@@ -5,6 +5,7 @@ import io.moldau.config.HostPort;
 import io.moldau.config.ReplicationConfig;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.client.Dialer;
@@ -29,6 +30,7 @@ public record FetcherPorts(
         ReplicationConfig config,
         IntFunction<@Nullable HostPort> addresses,
         Transport transport,
+        ClientSecurity security,
         Clock clock,
         RandomGenerator random,
         ReplicationQuota followerQuota,
@@ -44,6 +46,7 @@ public record FetcherPorts(
                 defaults.sendBufferBytes(),
                 config.socketReceiveBufferBytes(),
                 defaults.budget());
-        return new Dialer(transport, clock, loop, new RpcOptions(clientId, timeoutMs, timeoutMs, 1, connection));
+        return new Dialer(
+                transport, clock, loop, new RpcOptions(clientId, timeoutMs, timeoutMs, 1, connection, security));
     }
 }

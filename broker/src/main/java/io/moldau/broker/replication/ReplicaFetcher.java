@@ -307,6 +307,11 @@ final class ReplicaFetcher {
         }
 
         @Override
+        public void onRoom() {
+            sendNext();
+        }
+
+        @Override
         public void onUnreachable(@Nullable Throwable cause) {
             if (cause instanceof ConnectionRefusedException) {
                 ports.suspects().refused(leader);

@@ -1,5 +1,6 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.config.BrokerConfig;
@@ -8,6 +9,8 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.ClientSecurity;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Call;
@@ -57,27 +60,42 @@ public final class ServedHandlers {
     }
 
     public ServedHandlers(ManualScheduler scheduler, ApiHandler<?>... handlers) {
+        this(scheduler, Identity.ANONYMOUS, handlers);
+    }
+
+    /** @param identity of the client, which uses SASL unless it is anonymous */
+    public ServedHandlers(ManualScheduler scheduler, Identity identity, ApiHandler<?>... handlers) {
+        boolean isAnonymous = identity.equals(Identity.ANONYMOUS);
         this.scheduler = scheduler;
         this.client = scheduler.loop("client");
         ManualTransport transport = new ManualTransport(scheduler);
         Loop network = scheduler.loop("network");
         transport.acceptOn(network);
         server = new SocketServer(
-                BrokerConfig.of(Map.of("listeners", "PLAINTEXT://localhost:0")).network(),
+                BrokerConfig.of(isAnonymous ? Map.of("listeners", "PLAINTEXT://localhost:0") : FakeSasl.SETTINGS)
+                        .network(),
                 transport,
                 List.of(network),
                 scheduler.clock(),
                 new RequestDispatcher(List.of(handlers), () -> FinalizedFeatures.UNKNOWN, HEAP_BYTES),
                 HEAP_BYTES);
-        server.start();
+        server.start(Map.of("SASL_PLAINTEXT", FakeSasl.listener(Map.of("user", identity), 0, scheduler.background())));
         List<RpcChannel> opened = new ArrayList<>();
         client.call(() -> opened.add(RpcChannel.open(
                 new Dialer(
                         transport,
                         scheduler.clock(),
                         client,
-                        new RpcOptions("a client", TIMEOUT_MS, TIMEOUT_MS, 100, ConnectionOptions.defaults())),
-                new HostPort("localhost", server.port("PLAINTEXT")),
+                        new RpcOptions(
+                                "a client",
+                                TIMEOUT_MS,
+                                TIMEOUT_MS,
+                                100,
+                                ConnectionOptions.defaults(),
+                                isAnonymous
+                                        ? ClientSecurity.PLAINTEXT
+                                        : FakeSasl.client("user", scheduler.background()))),
+                new HostPort("localhost", server.port(isAnonymous ? "PLAINTEXT" : "SASL_PLAINTEXT")),
                 new RpcChannel.Listener() {
                     @Override
                     public void onReady() {}

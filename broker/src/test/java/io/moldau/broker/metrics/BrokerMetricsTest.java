@@ -38,6 +38,7 @@ import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
@@ -66,6 +67,7 @@ class BrokerMetricsTest {
             CONFIG.replication(),
             addresses::get,
             new ManualTransport(scheduler),
+            ClientSecurity.PLAINTEXT,
             scheduler.clock(),
             new SplittableRandom(1),
             new ReplicationQuota(scheduler.clock(), CONFIG.throttle()),

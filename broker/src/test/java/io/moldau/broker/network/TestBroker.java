@@ -40,7 +40,7 @@ public final class TestBroker implements AutoCloseable {
                 clock,
                 handler,
                 64 << 20);
-        server.start();
+        server.start(Map.of());
     }
 
     public SocketServer server() {

@@ -29,6 +29,7 @@ import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.FakeBroker.Received;
@@ -67,6 +68,7 @@ class ReplicaFetcherTest {
                 BrokerConfig.of(Map.of("broker.id", "1")).replication(),
                 id -> new HostPort("localhost", leader.port()),
                 transport,
+                ClientSecurity.PLAINTEXT,
                 scheduler.clock(),
                 new SplittableRandom(1),
                 quota,

@@ -17,6 +17,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ManualTransport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ final class TestCluster {
                 config.replication(),
                 this::address,
                 transport,
+                ClientSecurity.PLAINTEXT,
                 scheduler.clock(),
                 new SplittableRandom(id),
                 followerQuota,
@@ -101,7 +103,7 @@ final class TestCluster {
                         () -> FinalizedFeatures.UNKNOWN,
                         HEAP_BYTES),
                 HEAP_BYTES);
-        server.start();
+        server.start(Map.of());
         ports.put(id, server.port(LISTENER));
     }
 

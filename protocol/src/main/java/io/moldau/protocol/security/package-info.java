@@ -1,6 +1,6 @@
 /**
- * What both ends of a secured connection share: principals, and the ports to SASL mechanisms. Nothing here reads a file or
- * opens a connection.
+ * What both ends of a secured connection share: principals, TLS, and the ports to SASL mechanisms. Only the packages
+ * below this one read files or open connections.
  */
 @NullMarked
 package io.moldau.protocol.security;

@@ -44,6 +44,9 @@ public interface Connection {
      */
     void setReading(boolean reading);
 
+    /** Replaces the two limits of the connection's options, from the next frame on. Not while {@link #isReceiving}. */
+    void limitFrames(int maxFrameBytes, FrameBudget budget);
+
     /** Whether a frame has arrived in part. */
     default boolean isReceiving() {
         return false;

@@ -1,6 +1,7 @@
 package io.moldau.protocol.transport;
 
 import io.netty.buffer.ByteBuf;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,14 @@ public interface ConnectionHandler {
 
     /** The connection is open. Called first, once, unless it could not be opened. */
     void onOpen(Connection connection);
+
+    /**
+     * The TLS handshake is complete. Called once, after {@link #onOpen} and before the first frame; never in plain
+     * text. Frames that the handler sends earlier wait for it.
+     *
+     * @param subject of the peer's verified certificate; null if it has presented none
+     */
+    default void onHandshake(@Nullable X500Principal subject) {}
 
     /**
      * A complete frame arrived.

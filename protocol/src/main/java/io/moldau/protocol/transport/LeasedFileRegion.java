@@ -1,6 +1,8 @@
 package io.moldau.protocol.transport;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 
 /**
@@ -12,6 +14,7 @@ import java.nio.channels.FileChannel;
  */
 public final class LeasedFileRegion extends DefaultFileRegion {
 
+    private final FileChannel channel;
     private final Runnable returnLease;
 
     /**
@@ -21,7 +24,23 @@ public final class LeasedFileRegion extends DefaultFileRegion {
      */
     public LeasedFileRegion(FileChannel channel, long position, long count, Runnable returnLease) {
         super(channel, position, count);
+        this.channel = channel;
         this.returnLease = returnLease;
+    }
+
+    /**
+     * Appends a part of this region to a buffer, for a connection that encrypts it.
+     *
+     * @param offset of the first byte, from the start of the region
+     */
+    public void copyTo(ByteBuf target, long offset, int bytes) throws IOException {
+        for (int copied = 0; copied < bytes; ) {
+            int read = target.writeBytes(channel, position() + offset + copied, bytes - copied);
+            if (read <= 0) {
+                throw new IOException("file ends before its region does");
+            }
+            copied += read;
+        }
     }
 
     @Override

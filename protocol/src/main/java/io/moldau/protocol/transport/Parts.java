@@ -19,9 +19,14 @@ public final class Parts {
     public static long sizeInBytes(List<? extends ReferenceCounted> parts) {
         long total = 0;
         for (ReferenceCounted part : parts) {
-            total += part instanceof ByteBuf buffer ? buffer.readableBytes() : ((FileRegion) part).count();
+            total += sizeInBytes(part);
         }
         return total;
+    }
+
+    /** The size of one part. */
+    public static long sizeInBytes(ReferenceCounted part) {
+        return part instanceof ByteBuf buffer ? buffer.readableBytes() : ((FileRegion) part).count();
     }
 
     /** Releases every part, unsent. */

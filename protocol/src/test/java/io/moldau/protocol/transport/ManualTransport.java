@@ -144,7 +144,7 @@ public final class ManualTransport implements Transport {
     private final class End implements Connection {
         private final Loop loop;
         private final int port;
-        private final ConnectionOptions options;
+        private ConnectionOptions options;
         private final ConnectionHandler handler;
         private final Queue<ByteBuf> arrived = new ArrayDeque<>();
         private @Nullable End peer;
@@ -233,6 +233,11 @@ public final class ManualTransport implements Transport {
         @Override
         public boolean isWritable() {
             return !ended;
+        }
+
+        @Override
+        public void limitFrames(int maxFrameBytes, FrameBudget budget) {
+            options = new ConnectionOptions(maxFrameBytes, -1, -1, budget);
         }
 
         @Override

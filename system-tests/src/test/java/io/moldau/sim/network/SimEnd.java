@@ -4,6 +4,7 @@ import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
+import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.transport.Parts;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.Traced;
@@ -32,7 +33,7 @@ final class SimEnd implements Connection {
     private final SimHost host;
     private final InetSocketAddress peer;
     private final SimLoop loop;
-    private final ConnectionOptions options;
+    private ConnectionOptions options;
     private final Queue<ByteBuf> received = new ArrayDeque<>();
     private @Nullable Pipe outgoing;
     private @Nullable ConnectionHandler handler;
@@ -173,6 +174,11 @@ final class SimEnd implements Connection {
     @Override
     public boolean isWritable() {
         return !ended && !full;
+    }
+
+    @Override
+    public void limitFrames(int maxFrameBytes, FrameBudget budget) {
+        options = new ConnectionOptions(maxFrameBytes, -1, -1, budget);
     }
 
     @Override

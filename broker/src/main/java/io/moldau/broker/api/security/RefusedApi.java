@@ -9,6 +9,8 @@ import io.moldau.protocol.message.CreateDelegationTokenResponse;
 import io.moldau.protocol.message.DescribeDelegationTokenResponse;
 import io.moldau.protocol.message.ExpireDelegationTokenResponse;
 import io.moldau.protocol.message.RenewDelegationTokenResponse;
+import io.moldau.protocol.message.SaslAuthenticateResponse;
+import io.moldau.protocol.message.SaslHandshakeResponse;
 import java.util.List;
 import java.util.function.Function;
 
@@ -32,6 +34,15 @@ public final class RefusedApi<Q extends ApiMessage> implements ApiHandler<Q> {
     public static List<ApiHandler<?>> all() {
         short noTokens = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
         return List.of(
+                new RefusedApi<>(
+                        ApiKey.SASL_HANDSHAKE,
+                        request -> new SaslHandshakeResponse(ErrorCode.ILLEGAL_SASL_STATE.code(), List.of())),
+                new RefusedApi<>(
+                        ApiKey.SASL_AUTHENTICATE,
+                        request -> SaslAuthenticateResponse.builder()
+                                .errorCode(ErrorCode.ILLEGAL_SASL_STATE.code())
+                                .errorMessage("this listener does not use SASL")
+                                .build()),
                 new RefusedApi<>(
                         ApiKey.CREATE_DELEGATION_TOKEN,
                         request -> CreateDelegationTokenResponse.builder()

@@ -8,6 +8,8 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.ClientSecurity;
+import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.time.Duration;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * @param random used on the loop only
  * @param onClose releases what the other components need; runs on the thread that closes the client
  */
-public record ClientRuntime(Loop loop, Clock clock, Transport transport, RandomGenerator random, Runnable onClose)
+public record ClientRuntime(
+        Loop loop, Clock clock, Transport transport, RandomGenerator random, ClientSecurity security, Runnable onClose)
         implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientRuntime.class);
@@ -35,12 +38,19 @@ public record ClientRuntime(Loop loop, Clock clock, Transport transport, RandomG
     /** Host names that wait to be resolved: more than any cluster has brokers. */
     private static final int MAX_LOOKUPS = 1_000;
 
+    /** The runtime of a client without TLS and SASL. */
+    public ClientRuntime(Loop loop, Clock clock, Transport transport, RandomGenerator random, Runnable onClose) {
+        this(loop, clock, transport, random, ClientSecurity.PLAINTEXT, onClose);
+    }
+
     /**
      * A loop, sockets and a resolver of the client's own, on the system's clock.
      *
      * @param name prefix of the threads' names
+     * @throws io.moldau.config.ConfigException if the client's stores or credentials cannot be used
      */
-    public static ClientRuntime start(String name, FaultHandler faults) {
+    public static ClientRuntime start(String name, ClientConfig config, FaultHandler faults) {
+        ClientSecurity security = SystemSecurity.INSTANCE.ofClient(config, name);
         NettyLoopGroup loops = new NettyLoopGroup(name, 1, faults);
         BackgroundThreads resolver = new BackgroundThreads(name + "-resolver", 1, MAX_LOOKUPS);
         return new ClientRuntime(
@@ -48,6 +58,7 @@ public record ClientRuntime(Loop loop, Clock clock, Transport transport, RandomG
                 SystemClock.INSTANCE,
                 new NettyTransport(loops, resolver),
                 RandomGenerator.getDefault(),
+                security,
                 () -> {
                     loops.close();
                     resolver.close();
@@ -56,12 +67,12 @@ public record ClientRuntime(Loop loop, Clock clock, Transport transport, RandomG
 
     /** A client of the configured cluster; connects when it is first used. */
     public ClusterClient newClient(ClientConfig config, boolean autoCreateTopics) {
-        return new ClusterClient(config, autoCreateTopics, transport, loop, clock, random);
+        return newClient(config, autoCreateTopics, new ClientMetrics("admin-client", config.clientId(), clock));
     }
 
     /** The same, with its connections in the client's metrics. */
     public ClusterClient newClient(ClientConfig config, boolean autoCreateTopics, ClientMetrics metrics) {
-        return new ClusterClient(config, autoCreateTopics, transport, loop, clock, random, metrics);
+        return new ClusterClient(config, autoCreateTopics, transport, loop, clock, random, metrics, security);
     }
 
     /** The configured waits between two attempts of a request. */

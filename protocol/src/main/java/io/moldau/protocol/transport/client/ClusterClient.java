@@ -2,10 +2,12 @@ package io.moldau.protocol.transport.client;
 
 import io.moldau.config.ClientConfig;
 import io.moldau.config.HostPort;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.metrics.ClientMetrics;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.client.ClusterMetadata.Broker;
@@ -52,7 +54,7 @@ public final class ClusterClient {
     private boolean closed;
 
     /**
-     * Opens no connection.
+     * A client without TLS and SASL. Opens no connection.
      *
      * @param autoCreateTopics whether a metadata request for an unknown topic may create it
      * @param random used on the loop only, from now on
@@ -71,7 +73,8 @@ public final class ClusterClient {
                 loop,
                 clock,
                 random,
-                new ClientMetrics("admin-client", config.clientId(), clock));
+                new ClientMetrics("admin-client", config.clientId(), clock),
+                ClientSecurity.PLAINTEXT);
     }
 
     /** @param metrics get the brokers that this client talks to */
@@ -82,7 +85,11 @@ public final class ClusterClient {
             Loop loop,
             Clock clock,
             RandomGenerator random,
-            ClientMetrics metrics) {
+            ClientMetrics metrics,
+            ClientSecurity security) {
+        if (config.securityProtocol() != SecurityProtocol.PLAINTEXT && security.equals(ClientSecurity.PLAINTEXT)) {
+            throw new IllegalArgumentException("this client was built without " + config.securityProtocol());
+        }
         this.metrics = metrics;
         this.loop = loop;
         this.random = random;
@@ -96,7 +103,8 @@ public final class ClusterClient {
                         defaults.maxFrameBytes(),
                         config.sendBufferBytes(),
                         config.receiveBufferBytes(),
-                        defaults.budget()));
+                        defaults.budget()),
+                security);
         this.dialer = new Dialer(transport, clock, loop, options);
         this.reconnect = new Backoff(config.reconnectBackoffMs(), config.reconnectBackoffMaxMs(), random);
         this.maxIdleMs = config.maxIdleMs();

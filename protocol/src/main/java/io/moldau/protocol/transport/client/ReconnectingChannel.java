@@ -2,6 +2,7 @@ package io.moldau.protocol.transport.client;
 
 import io.moldau.config.HostPort;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.AuthenticationException;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ public final class ReconnectingChannel {
 
     /** Failures in a row. */
     private int failures;
+
+    /** Whether the last connection has failed its authentication. */
+    private boolean isRefused;
 
     private boolean closed;
 
@@ -188,9 +192,13 @@ public final class ReconnectingChannel {
             }
             boolean wasStable = wasConnected && dialer.clock().monotonicMs() - connectedSinceMs >= STABLE_MS;
             failures = wasStable ? 0 : failures + 1;
+            boolean wasRefused = isRefused;
+            isRefused = cause instanceof AuthenticationException;
             String reason = cause == null ? "closed" : cause.getMessage();
             if (wasConnected) {
                 LOG.debug("lost the connection to {}: {}", broker, reason);
+            } else if (isRefused && !wasRefused) {
+                LOG.warn("cannot authenticate with {}: {}", broker, reason);
             } else if (failures == 1) {
                 LOG.info("cannot connect to {}: {}", broker, reason);
             } else {

@@ -5,7 +5,6 @@ import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.api.ResponseHeader;
 import io.moldau.protocol.message.ApiMessage;
-import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.Messages;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.ContainedLoop;
@@ -29,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to one broker for calls: opened once, closed once, on one loop. It requests the broker's API versions
- * before it is ready, matches responses to calls, and closes itself when a response is late: responses arrive in the
+ * One connection to one broker for calls: opened once, closed once, on one loop. It is ready after its {@link
+ * Negotiation}, matches responses to calls, and closes itself when a response is late: responses arrive in the
  * order of the requests, so all later calls would be late as well.
  *
  * <p>Every accepted call ends with exactly one callback. {@link Listener#onEnd} is called last, after the callbacks of
@@ -63,7 +62,8 @@ public final class RpcChannel {
     private final Listener listener;
     private final Clock clock;
     private final CallMetrics metrics;
-    private final ClusterFeatures features;
+    private final Events events = new Events();
+    private final Negotiation negotiation;
     private final InFlightCalls inFlight;
 
     /** Calls without a response that the kernel has not taken yet. */
@@ -77,9 +77,16 @@ public final class RpcChannel {
 
     private record Dialing() implements State {}
 
-    private record Negotiating(Connection connection) implements State {}
+    private sealed interface Open extends State {
+        Connection connection();
+    }
 
-    private record Ready(Connection connection, PeerVersions versions) implements State {}
+    private record Negotiating(Connection connection) implements Open {}
+
+    private record Ready(Connection connection, PeerVersions versions) implements Open {}
+
+    /** @param begun false while calls are in flight, behind which the authentication might time out */
+    private record Reauthenticating(Connection connection, boolean begun) implements Open {}
 
     private record Ended() implements State {}
 
@@ -90,7 +97,7 @@ public final class RpcChannel {
         this.listener = listener;
         this.clock = dialer.clock();
         this.metrics = dialer.calls();
-        this.features = dialer.features();
+        this.negotiation = new Negotiation(dialer, broker.host(), events);
         this.inFlight = new InFlightCalls(dialer.clock(), loop, this::onTimeout);
     }
 
@@ -106,14 +113,14 @@ public final class RpcChannel {
                         broker.port(),
                         options.dialTimeoutMs(),
                         loop,
-                        options.connection(),
-                        channel.new Events());
+                        options.connection().with(options.security().tls()),
+                        channel.events);
         return channel;
     }
 
     /** Whether the connection is open and the broker's versions are known. */
     boolean isReady() {
-        return state instanceof Ready;
+        return state instanceof Ready || state instanceof Reauthenticating;
     }
 
     /** Whether {@link #send} accepts a call now. */
@@ -173,7 +180,10 @@ public final class RpcChannel {
 
     /** A callback may have closed the channel; the listener receives no event after {@link Listener#onEnd}. */
     private void reportRoom() {
-        if (!(state instanceof Ended)) {
+        if (state instanceof Reauthenticating waiting && !waiting.begun() && inFlight.size() == 0) {
+            state = new Reauthenticating(waiting.connection(), true);
+            negotiation.authenticate();
+        } else if (!(state instanceof Ended)) {
             listener.onRoom();
         }
     }
@@ -196,13 +206,10 @@ public final class RpcChannel {
             return;
         }
         state = new Ended();
-        if (!(before instanceof Dialing)) {
+        negotiation.close();
+        if (before instanceof Open open) {
             metrics.closed();
-        }
-        if (before instanceof Ready ready) {
-            ready.connection().close();
-        } else if (before instanceof Negotiating negotiating) {
-            negotiating.connection().close();
+            open.connection().close();
         }
         inFlight.drainTo(call -> fail(call.call(), inFlight.isLate(call) ? Kind.TIMEOUT : kind, cause));
         for (Call<?> call = unsentOneWay.poll(); call != null; call = unsentOneWay.poll()) {
@@ -220,36 +227,8 @@ public final class RpcChannel {
         call.fail(new RpcFailure(kind, what + broker + " during " + call.api().apiName(), cause));
     }
 
-    private void negotiate(Connection connection, int version) {
-        RpcCallback<ApiVersionsResponse> callback = new RpcCallback<>() {
-            @Override
-            public void onResponse(ApiVersionsResponse response, int answeredVersion) {
-                Negotiation.Step step = Negotiation.next(response, version);
-                if (step instanceof Negotiation.Step.Done done) {
-                    features.learn(response);
-                    state = new Ready(connection, done.versions());
-                    listener.onReady();
-                } else if (step instanceof Negotiation.Step.Retry retry) {
-                    negotiate(connection, retry.version());
-                } else if (step instanceof Negotiation.Step.Refused refused) {
-                    LOG.warn("{} refuses the ApiVersions request: {}", broker, refused.reason());
-                    close();
-                }
-            }
-
-            @Override
-            public void onFailure(RpcFailure failure) {
-                LOG.debug("no ApiVersions response from {}: {}", broker, failure);
-            }
-        };
-        transmit(
-                connection,
-                Call.of(Negotiation.request(), ApiVersionsResponse.class, options.requestTimeoutMs(), callback),
-                version);
-    }
-
-    /** Receives the events of the connection. */
-    private final class Events implements ConnectionHandler {
+    /** Receives the events of the connection and of its negotiation. */
+    private final class Events implements ConnectionHandler, Negotiation.Channel {
 
         @Override
         public void onOpen(Connection connection) {
@@ -259,7 +238,34 @@ public final class RpcChannel {
             }
             metrics.opened();
             state = new Negotiating(connection);
-            negotiate(connection, Negotiation.firstVersion());
+            negotiation.begin();
+        }
+
+        @Override
+        public void transmit(Call<?> call, int version) {
+            RpcChannel.this.transmit(((Open) state).connection(), call, version);
+        }
+
+        @Override
+        public void onNegotiated(PeerVersions versions) {
+            Open before = (Open) state;
+            state = new Ready(before.connection(), versions);
+            if (before instanceof Negotiating) {
+                listener.onReady();
+            } else {
+                listener.onRoom();
+            }
+        }
+
+        @Override
+        public void onSessionEnding() {
+            state = new Reauthenticating(((Open) state).connection(), false);
+            reportRoom();
+        }
+
+        @Override
+        public void onFailed(Throwable cause) {
+            end(cause, Kind.DISCONNECTED);
         }
 
         @Override

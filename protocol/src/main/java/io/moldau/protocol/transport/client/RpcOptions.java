@@ -1,5 +1,6 @@
 package io.moldau.protocol.transport.client;
 
+import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 
 /**
@@ -11,4 +12,15 @@ import io.moldau.protocol.transport.ConnectionOptions;
  * @param maxInFlight most calls in flight on one connection, at least 1
  */
 public record RpcOptions(
-        String clientId, int dialTimeoutMs, int requestTimeoutMs, int maxInFlight, ConnectionOptions connection) {}
+        String clientId,
+        int dialTimeoutMs,
+        int requestTimeoutMs,
+        int maxInFlight,
+        ConnectionOptions connection,
+        ClientSecurity security) {
+    /** The options of connections without TLS and SASL. */
+    public RpcOptions(
+            String clientId, int dialTimeoutMs, int requestTimeoutMs, int maxInFlight, ConnectionOptions connection) {
+        this(clientId, dialTimeoutMs, requestTimeoutMs, maxInFlight, connection, ClientSecurity.PLAINTEXT);
+    }
+}

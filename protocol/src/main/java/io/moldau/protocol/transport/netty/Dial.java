@@ -73,7 +73,9 @@ final class Dial {
                     @Override
                     protected void initChannel(Channel channel) {
                         NettyTransport.configure(channel, options);
-                        channel.pipeline().addLast(new NettyConnection(loop, channel, peer, options, handler));
+                        channel.pipeline()
+                                .addLast(NettyConnection.of(
+                                        loop, channel, peer, options, handler, tls -> tls.clientEngine(host, port)));
                     }
                 })
                 .connect(peer);

@@ -24,8 +24,8 @@ final class FrameDecoder {
     private static final int PREFIX_BYTES = 4;
     private static final int MIN_PARTIAL_BYTES = 512;
 
-    private final int maxFrameBytes;
-    private final FrameBudget budget;
+    private int maxFrameBytes;
+    private FrameBudget budget;
     private final ByteBufAllocator allocator;
     private final Consumer<ByteBuf> frames;
 
@@ -52,6 +52,15 @@ final class FrameDecoder {
         this.budget = budget;
         this.allocator = allocator;
         this.frames = frames;
+    }
+
+    /** Applies other limits from the next frame on. */
+    void limit(int nextMaxFrameBytes, FrameBudget nextBudget) {
+        if (receiving) {
+            throw new IllegalStateException("a frame holds memory of the present budget");
+        }
+        maxFrameBytes = nextMaxFrameBytes;
+        budget = nextBudget;
     }
 
     /** Takes ownership of a buffer, for {@link #decodeOne}. */
@@ -177,7 +186,7 @@ final class FrameDecoder {
 
     private String describeBadSize(int size) {
         String hint = switch (size >>> 24) {
-            case 0x16 -> " (does the peer speak TLS?)";
+            case 0x15, 0x16 -> " (the peer speaks TLS, and this end plain text)";
             case 'G', 'P', 'H', 'C', 'O' -> " (does the peer speak HTTP?)";
             default -> "";
         };

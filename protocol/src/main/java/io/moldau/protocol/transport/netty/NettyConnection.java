@@ -2,6 +2,8 @@ package io.moldau.protocol.transport.netty;
 
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoop;
+import io.moldau.protocol.security.Tls;
+import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
@@ -17,26 +19,27 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCounted;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Connection} over one Netty channel, of which it is the only handler. On the channel's loop only.
+ * A {@link Connection} over one Netty channel, of which it is the last handler. On the channel's loop only.
  *
  * <p>One task flushes everything that is sent during one loop iteration, so that the responses to pipelined requests
  * need one system call.
  */
 @SuppressWarnings(
         "FutureReturnValueIgnored") // a write reports failure through exceptionCaught, a close through inactive
-final class NettyConnection extends ChannelInboundHandlerAdapter implements Connection {
-
+sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Connection permits TlsConnection {
+    final Channel channel;
+    final ConnectionHandler handler;
     private final NettyLoop loop;
-    private final Channel channel;
     private final InetSocketAddress peer;
-    private final FrameBudget budget;
-    private final ConnectionHandler handler;
     private final FrameDecoder decoder;
-    private final Runnable flush = this::flush;
+    private final Runnable flush = this::onFlushDue;
 
+    private FrameBudget budget;
     private boolean reading = true;
     private boolean waitingForBudget;
     private boolean decoding;
@@ -56,6 +59,31 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         this.budget = options.budget();
         this.handler = handler;
         this.decoder = new FrameDecoder(options.maxFrameBytes(), budget, channel.alloc(), this::deliver);
+    }
+
+    /**
+     * A connection with or without TLS, as the options say.
+     *
+     * @param engine creates the engine of this end
+     */
+    static NettyConnection of(
+            NettyLoop loop,
+            Channel channel,
+            InetSocketAddress peer,
+            ConnectionOptions options,
+            ConnectionHandler handler,
+            Function<TlsContext, SSLEngine> engine) {
+        Tls tls = options.tls();
+        return tls == null
+                ? new NettyConnection(loop, channel, peer, options, handler)
+                : new TlsConnection(
+                        loop,
+                        channel,
+                        peer,
+                        options,
+                        handler,
+                        engine.apply(tls.context().get()),
+                        tls.handshakes());
     }
 
     @Override
@@ -80,6 +108,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             Parts.release(parts);
             return;
         }
+        write(parts, onSent);
+        flushSoon();
+    }
+
+    /** Queues a frame for the next {@link #flush}. */
+    void write(List<? extends ReferenceCounted> parts, @Nullable Runnable onSent) {
         int last = parts.size() - 1;
         for (int i = 0; i < last; i++) {
             channel.write(parts.get(i), channel.voidPromise());
@@ -95,14 +129,21 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
                 }
             });
         }
+    }
+
+    final void flushSoon() {
         if (!flushPending) {
             flushPending = true;
             loop.execute(flush);
         }
     }
 
-    private void flush() {
+    private void onFlushDue() {
         flushPending = false;
+        flush();
+    }
+
+    void flush() {
         channel.flush();
     }
 
@@ -118,6 +159,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             this.reading = reading;
             decode();
         }
+    }
+
+    @Override
+    public void limitFrames(int maxFrameBytes, FrameBudget next) {
+        decoder.limit(maxFrameBytes, next);
+        budget = next;
     }
 
     @Override
@@ -157,9 +204,22 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         } finally {
             decoding = false;
         }
+        updateAutoRead();
+    }
+
+    final void updateAutoRead() {
         if (!ended) {
-            channel.config().setAutoRead(decoder.isReceiving() || (reading && !waitingForBudget));
+            channel.config().setAutoRead(wantsBytes());
         }
+    }
+
+    /** Whether to read from the socket now. */
+    boolean wantsBytes() {
+        return decoder.isReceiving() || (reading && !waitingForBudget);
+    }
+
+    final boolean isEnded() {
+        return ended;
     }
 
     private boolean mayContinue() throws BadFrameException {
@@ -206,7 +266,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
      * Closes the channel; the handler's {@code onClosed} follows when Netty reports the channel inactive, never within
      * this call.
      */
-    private void end(@Nullable Throwable cause) {
+    final void end(@Nullable Throwable cause) {
         if (!ended) {
             ended = true;
             endCause = cause;
@@ -222,7 +282,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         guarded(() -> handler.onClosed(endCause));
     }
 
-    private void guarded(Runnable callback) {
+    final void guarded(Runnable callback) {
         try {
             callback.run();
         } catch (Throwable e) {

@@ -4,6 +4,7 @@ import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
+import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.transport.Acceptor;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
@@ -108,7 +109,8 @@ public final class NettyTransport implements Transport {
                 return;
             }
             configure(channel, options);
-            channel.pipeline().addLast(new NettyConnection(loop, channel, peer, options, handler));
+            channel.pipeline()
+                    .addLast(NettyConnection.of(loop, channel, peer, options, handler, TlsContext::serverEngine));
         }
     }
 

@@ -134,7 +134,7 @@ class RpcChannelTest {
         assertThat(broker.received(ApiKey.API_VERSIONS))
                 .extracting(received -> (int) received.header().apiVersion())
                 .containsExactly(4, 0);
-        assertThat(events).containsExactly("end");
+        assertThat(events).containsExactly("end the broker refuses ApiVersions with UNSUPPORTED_VERSION");
     }
 
     private void answerNegotiation(ErrorCode error, List<ApiVersion> apis, int version) {

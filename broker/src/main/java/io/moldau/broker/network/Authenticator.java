@@ -1,0 +1,221 @@
+package io.moldau.broker.network;
+
+import io.moldau.config.SecurityProtocol;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.AuthenticationException;
+import io.moldau.protocol.security.Identity;
+import io.moldau.protocol.security.Principal;
+import io.moldau.protocol.transport.Connection;
+import io.moldau.protocol.transport.ConnectionOptions;
+import io.moldau.protocol.transport.FrameBudget;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands between one connection and the handlers: knows who the client is, and passes no request on but ApiVersions
+ * before that. Until then the connection has a deadline, small frames, and one of them at a time. On the connection's
+ * loop only, except for {@link #identity}.
+ */
+final class Authenticator implements RequestHandler {
+    /** Kerberos, with the most, needs six. */
+    private static final int MAX_UNAUTHENTICATED_FRAMES = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+
+    /**
+     * What the connections of one listener on one loop share.
+     *
+     * @param options of authenticated connections
+     */
+    record Listener(
+            ListenerSecurity security,
+            ConnectionOptions options,
+            UnauthenticatedConnections unauthenticated,
+            ListenerMetrics metrics,
+            RequestHandler handler,
+            Clock clock) {}
+
+    private final Listener listener;
+    private final InetSocketAddress peer;
+    private final Runnable displace = this::onDisplaced;
+    private @Nullable Connection connection;
+    private @Nullable SaslSession sasl;
+    private Loop.Timer deadline = () -> {};
+    private int frames;
+    private volatile @Nullable Identity identity;
+
+    Authenticator(Listener listener, InetSocketAddress peer) {
+        this.listener = listener;
+        this.peer = peer;
+    }
+
+    /** @param resume has the connection check {@link #acceptsFrame} again */
+    void onOpen(Connection opened, Runnable resume) {
+        connection = opened;
+        ListenerSecurity security = listener.security();
+        if (security.protocol() == SecurityProtocol.PLAINTEXT) {
+            onAuthenticated(Identity.ANONYMOUS);
+            return;
+        }
+        if (security.protocol().hasSasl()) {
+            sasl = new SaslSession(security, opened, listener.clock(), this::onAuthenticated, this::onRefused, resume);
+        }
+        opened.limitFrames(security.limits().maxFrameBytes(), listener.unauthenticated());
+        listener.unauthenticated().add(peer.getAddress(), displace);
+        long timeoutMs = security.limits().timeoutMs();
+        deadline =
+                opened.loop().schedule(timeoutMs, () -> close("it has not authenticated within " + timeoutMs + " ms"));
+    }
+
+    /** The TLS handshake is complete. With SASL, the certificate does not name the user. */
+    void onHandshake(@Nullable X500Principal subject) {
+        if (sasl != null || connection == null) {
+            return;
+        }
+        Optional<Principal> user = subject == null
+                ? Optional.of(Principal.ANONYMOUS)
+                : listener.security().principalRules().map(subject);
+        if (user.isPresent()) {
+            onAuthenticated(Identity.of(user.get()));
+        } else {
+            onRefused(new AuthenticationException("none of ssl.principal.mapping.rules matches " + subject));
+            connection.close();
+        }
+    }
+
+    private void onAuthenticated(Identity authenticated) {
+        boolean isFirst = identity == null;
+        identity = authenticated;
+        count(isFirst ? ConnectionMetric.AUTHENTICATED : ConnectionMetric.REAUTHENTICATED);
+        if (isFirst && connection != null) {
+            stopWaiting();
+            connection.limitFrames(
+                    listener.options().maxFrameBytes(), listener.options().budget());
+        }
+    }
+
+    private void onRefused(AuthenticationException refusal) {
+        count(identity == null ? ConnectionMetric.AUTHENTICATION_FAILED : ConnectionMetric.REAUTHENTICATION_FAILED);
+        Throwable cause = refusal.getCause();
+        LOG.info(
+                "failed authentication of {} on {}: {}{}",
+                peer,
+                listener.metrics().listener(),
+                LogSafe.safe(String.valueOf(refusal.getMessage())),
+                cause == null ? "" : " (" + LogSafe.safe(String.valueOf(cause.getMessage())) + ")");
+    }
+
+    /** Who the client is; anonymous before it has authenticated. Any thread. */
+    Identity identity() {
+        return Objects.requireNonNullElse(identity, Identity.ANONYMOUS);
+    }
+
+    SecurityProtocol protocol() {
+        return listener.security().protocol();
+    }
+
+    /** The budget of the connection's frames; it changes only while the connection holds none. */
+    FrameBudget budget() {
+        return identity == null
+                ? listener.unauthenticated()
+                : listener.options().budget();
+    }
+
+    /** Whether the connection may read a frame while it has this many requests without a sent response. */
+    boolean acceptsFrame(int unanswered) {
+        return identity != null || (unanswered == 0 && (sasl == null || !sasl.isEvaluating()));
+    }
+
+    /** Takes a frame, and releases it, if it is no request or one too many; otherwise returns false. */
+    boolean takes(ByteBuf frame) {
+        if (identity != null) {
+            return false;
+        }
+        boolean isTooMany = ++frames > MAX_UNAUTHENTICATED_FRAMES;
+        if (!isTooMany && (sasl == null || !sasl.expectsRawMessage())) {
+            return false;
+        }
+        byte[] message = ByteBufUtil.getBytes(frame);
+        frame.release();
+        budget().release(message.length);
+        if (isTooMany) {
+            close("it sends requests without authenticating");
+        } else if (sasl != null) {
+            sasl.onRawMessage(message);
+        }
+        return true;
+    }
+
+    @Override
+    public void handle(Request request) {
+        ApiKey api = request.header().apiKey();
+        if (sasl != null && (api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE)) {
+            sasl.handle(request);
+        } else if (identity == null && api != ApiKey.API_VERSIONS) {
+            count(ConnectionMetric.AUTHENTICATION_FAILED);
+            request.disconnect(
+                    "it sends " + api.apiName() + " without authenticating, and this listener uses " + protocol());
+        } else if (identity != null && sasl != null && !sasl.isValid()) {
+            count(ConnectionMetric.EXPIRED);
+            request.disconnect("its SASL session has ended, and it has not authenticated again");
+        } else {
+            listener.handler().handle(request);
+        }
+    }
+
+    @Override
+    public boolean isPipelined(ApiKey api) {
+        return api != ApiKey.SASL_HANDSHAKE
+                && api != ApiKey.SASL_AUTHENTICATE
+                && listener.handler().isPipelined(api);
+    }
+
+    /** The connection has ended: logs why. */
+    void onClosed(@Nullable Throwable cause) {
+        connection = null;
+        stopWaiting();
+        if (sasl != null) {
+            sasl.close();
+        }
+        if (cause == null) {
+            LOG.debug("{} disconnected", peer);
+        } else if (cause instanceof AuthenticationException refusal) {
+            onRefused(refusal);
+        } else {
+            LOG.info(
+                    "lost the connection of {}: {}",
+                    peer,
+                    LogSafe.safe(Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
+        }
+    }
+
+    private void onDisplaced() {
+        close("too many connections wait for their authentication");
+    }
+
+    private void stopWaiting() {
+        deadline.cancel();
+        listener.unauthenticated().remove(peer.getAddress(), displace);
+    }
+
+    private void close(String reason) {
+        if (connection != null) {
+            LOG.info("closing the connection of {}: {}", peer, reason);
+            connection.close();
+        }
+    }
+
+    private void count(ConnectionMetric metric) {
+        listener.metrics().connections().increment(metric);
+    }
+}

@@ -1,0 +1,113 @@
+package io.moldau.broker.network;
+
+import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.transport.FrameBudget;
+import java.net.InetAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The connections of one listener on one loop whose clients have not authenticated yet, and the memory of their frames.
+ * Both are bounded apart from those of authenticated clients, which a flood therefore cannot displace (CVE-2022-34917).
+ * On that loop only.
+ */
+final class UnauthenticatedConnections implements FrameBudget {
+    /** What a connection holds at most without a reservation: the state of its handshake, one read, a small frame. */
+    private static final int CONNECTION_BYTES = 128 * 1024;
+
+    /** All mechanisms fit, but for Kerberos tickets with very many groups. */
+    private static final int SMALL_FRAME_BYTES = 16 * 1024;
+
+    private static final int MIN_CONNECTIONS = 32;
+
+    /**
+     * Time to authenticate in: without it, many clients of one address that connect at once would displace each other.
+     */
+    static final long GRACE_MS = 1_000;
+
+    private final Clock clock;
+    private final long maxConnections;
+    private final long maxReservedBytes;
+
+    /** For each address, what closes each connection and when it was opened; the oldest first. */
+    private final Map<InetAddress, Map<Runnable, Long>> byAddress = new LinkedHashMap<>();
+
+    private int count;
+    private long reservedBytes;
+
+    /** @param memoryBytes for connections; large frames may take a quarter more, or what one of them needs */
+    UnauthenticatedConnections(Clock clock, long memoryBytes, int maxFrameBytes) {
+        this.clock = clock;
+        this.maxConnections = Math.max(MIN_CONNECTIONS, memoryBytes / CONNECTION_BYTES);
+        this.maxReservedBytes = Math.max(memoryBytes / 4, maxFrameBytes);
+    }
+
+    /**
+     * Makes room for a connection if there is none: closes the oldest one of the address that has the most.
+     *
+     * @return false if the new connection has to give way instead
+     */
+    boolean makeRoom(InetAddress address) {
+        if (count < maxConnections) {
+            return true;
+        }
+        var most = Collections.max(
+                byAddress.entrySet(),
+                Comparator.comparingInt(entry -> entry.getValue().size()));
+        var oldest = most.getValue().entrySet().iterator().next();
+        boolean hasFewer = byAddress.getOrDefault(address, Map.of()).size()
+                < most.getValue().size() / 2;
+        if (!hasFewer && clock.monotonicMs() - oldest.getValue() < GRACE_MS) {
+            return false;
+        }
+        Runnable close = oldest.getKey();
+        remove(most.getKey(), close);
+        close.run();
+        return true;
+    }
+
+    /** Adds a connection, which {@code close} closes and identifies. */
+    void add(InetAddress address, Runnable close) {
+        byAddress.computeIfAbsent(address, any -> new LinkedHashMap<>()).put(close, clock.monotonicMs());
+        count++;
+    }
+
+    /** Removes a connection, if it is here. */
+    void remove(InetAddress address, Runnable close) {
+        Map<Runnable, Long> open = byAddress.get(address);
+        if (open != null && open.remove(close) != null) {
+            count--;
+            if (open.isEmpty()) {
+                byAddress.remove(address);
+            }
+        }
+    }
+
+    @Override
+    public boolean admits(int frameBytes) {
+        return true;
+    }
+
+    @Override
+    public void whenAdmitting(Loop loop, Runnable resume) {
+        loop.execute(resume);
+    }
+
+    /** A connection has one frame at a time, so the number of connections bounds the small ones. */
+    @Override
+    public boolean reserve(int frameBytes, int bytes) {
+        if (frameBytes > SMALL_FRAME_BYTES && reservedBytes + bytes > maxReservedBytes) {
+            return false;
+        }
+        reservedBytes += bytes;
+        return true;
+    }
+
+    @Override
+    public void release(int bytes) {
+        reservedBytes -= bytes;
+    }
+}

@@ -1,0 +1,126 @@
+package io.moldau.config;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The TLS settings of one listener, or of a client.
+ *
+ * @param protocols versions of TLS; empty for those of the JDK
+ * @param cipherSuites empty for those of the JDK
+ * @param endpointIdentification how a client checks the broker's name against its certificate; empty for no check
+ */
+public record SslConfig(
+        Store keyStore,
+        Store trustStore,
+        String protocol,
+        List<String> protocols,
+        List<String> cipherSuites,
+        @Nullable String provider,
+        String keyManagerAlgorithm,
+        String trustManagerAlgorithm,
+        String endpointIdentification,
+        ClientAuth clientAuth) {
+
+    /** Whether a listener asks its clients for certificates. */
+    public enum ClientAuth {
+        NONE,
+        REQUESTED,
+        REQUIRED
+    }
+
+    /**
+     * A key store or a trust store: a file, or PEM in the settings themselves (KIP-651).
+     *
+     * @param prefix of its keys, for messages
+     * @param key in PEM; null in a trust store
+     * @param certificates in PEM
+     */
+    public record Store(
+            String prefix,
+            String type,
+            @Nullable String location,
+            @Nullable String password,
+            @Nullable String key,
+            @Nullable String keyPassword,
+            @Nullable String certificates) {
+        /** Whether there is such a store. */
+        public boolean isSet() {
+            return location != null || isInline();
+        }
+
+        /** Whether the settings themselves hold a key or certificates. */
+        public boolean isInline() {
+            return key != null || certificates != null;
+        }
+
+        /** Names the store without its secrets. */
+        @Override
+        public String toString() {
+            return location == null ? prefix + ".*" : prefix + ".location=" + location;
+        }
+    }
+
+    /** The TLS settings of a client. */
+    public static SslConfig ofClient(Settings client) {
+        return of(client, ClientAuth.NONE);
+    }
+
+    /** The TLS settings of a listener. With SASL, only its own {@code ssl.client.auth} counts (KIP-684). */
+    public static SslConfig ofListener(Settings broker, Endpoint listener) {
+        Settings settings = broker.ofListener(listener.listener());
+        boolean applies = !listener.security().hasSasl() || broker.isSetFor(listener.listener(), "ssl.client.auth");
+        return of(
+                settings,
+                applies
+                        ? ClientAuth.valueOf(
+                                settings.getString("ssl.client.auth").toUpperCase(Locale.ROOT))
+                        : ClientAuth.NONE);
+    }
+
+    private static SslConfig of(Settings settings, ClientAuth clientAuth) {
+        return new SslConfig(
+                store(settings, "ssl.keystore", text(settings, "ssl.keystore.key"), "ssl.keystore.certificate.chain"),
+                store(settings, "ssl.truststore", null, "ssl.truststore.certificates"),
+                settings.getString("ssl.protocol"),
+                settings.getList("ssl.enabled.protocols"),
+                settings.isSet("ssl.cipher.suites") ? settings.getList("ssl.cipher.suites") : List.of(),
+                text(settings, "ssl.provider"),
+                settings.getString("ssl.keymanager.algorithm"),
+                settings.getString("ssl.trustmanager.algorithm"),
+                settings.getString("ssl.endpoint.identification.algorithm"),
+                clientAuth);
+    }
+
+    private static Store store(Settings settings, String prefix, @Nullable String key, String certificatesKey) {
+        return new Store(
+                prefix,
+                settings.getString(prefix + ".type"),
+                text(settings, prefix + ".location"),
+                settings.findString(prefix + ".password"),
+                key,
+                settings.findString("ssl.key.password"),
+                text(settings, certificatesKey));
+    }
+
+    private static @Nullable String text(Settings settings, String name) {
+        String value = settings.findString(name);
+        return value == null || value.isEmpty() ? null : value;
+    }
+
+    /** These settings with the stores of others: nothing else changes while a listener is open. */
+    public SslConfig withStoresOf(SslConfig other) {
+        return new SslConfig(
+                other.keyStore,
+                other.trustStore,
+                protocol,
+                protocols,
+                cipherSuites,
+                provider,
+                keyManagerAlgorithm,
+                trustManagerAlgorithm,
+                endpointIdentification,
+                clientAuth);
+    }
+}
