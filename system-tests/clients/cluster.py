@@ -10,7 +10,7 @@ MOLDAU = os.path.join(ROOT, "bin", "moldau")
 JAR = os.path.join(ROOT, "bin", "target", "moldau.jar")
 ZOOKEEPER = "org.apache.zookeeper.server.ZooKeeperServerMain"
 SETTINGS = {
-    "zookeeper.session.timeout.ms": 2500,
+    "zookeeper.session.timeout.ms": 30000,
     "zookeeper.connection.timeout.ms": 30000,  # on a busy machine ZooKeeper may start after the brokers
     "offsets.topic.replication.factor": 3,
     "offsets.topic.num.partitions": 5,

@@ -10,7 +10,7 @@ const TOPIC = 'console-orders'
 const BEHIND = 123
 const SCRIPT = '<img src="/none" onerror="alert(1)">'
 const GROUP = `console readers/é ${SCRIPT}`
-const WAIT_MS = 30000
+const WAIT_MS = 120000
 
 const [bootstrap, http] = process.argv.slice(2)
 

@@ -19,7 +19,7 @@ from kafka.admin import KafkaAdminClient, NewTopic
 
 PARTITIONS = 5
 RECORDS_PER_SECOND = 200
-LIMIT_S = 60
+LIMIT_S = 240
 HERE = os.path.dirname(os.path.abspath(__file__))
 MOLDAU = os.path.join(HERE, "..", "..", "bin", "moldau")
 MOLDAU_SETTINGS = ["session.timeout.ms=6000", "heartbeat.interval.ms=500", "partition.assignment.strategy=range"]

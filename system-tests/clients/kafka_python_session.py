@@ -26,7 +26,7 @@ def session(bootstrap, codec):
         sent.add(key, value, headers)
         futures.append(producer.send(topic, key=key, value=value, headers=headers, partition=0))
     for position, future in enumerate(futures):
-        assert future.get(timeout=30).offset == position, "offsets are dense"
+        assert future.get(timeout=240).offset == position, "offsets are dense"
     producer.close()
 
     read = sample.Checksum()

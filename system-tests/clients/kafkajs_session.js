@@ -11,7 +11,7 @@ const RECORDS = 20000
 const LARGE_EVERY = 5000
 const LARGE_BYTES = 900000
 const BATCH = 250
-const READ_LIMIT_MS = 60000
+const READ_LIMIT_MS = 240000
 const CODECS = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP, snappy: CompressionTypes.Snappy }
 
 const [bootstrap] = process.argv.slice(2)

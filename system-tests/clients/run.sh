@@ -30,7 +30,7 @@ else
     group.initial.rebalance.delay.ms=200 > "$work/server.properties"
   "$root/bin/moldau" broker start "$work/server.properties" > "$work/broker.out" 2>&1 &
   broker=$!
-  for _ in $(seq 300); do
+  for _ in $(seq 2400); do
     kcat -L -b "$bootstrap" -m 1 > "$work/metadata" 2>/dev/null && grep -q "broker 1 at" "$work/metadata" && break
     kill -0 "$broker" 2>/dev/null || break
     sleep 0.1
@@ -40,7 +40,7 @@ fi
 
 status=0
 run() {
-  timeout 300 "$here/$1" "${@:2}" 2>&1 | tee -a "$work/results"
+  timeout 600 "$here/$1" "${@:2}" 2>&1 | tee -a "$work/results"
   [ "${PIPESTATUS[0]}" -eq 0 ] || { status=1; echo "FAIL $1" | tee -a "$work/results"; }
 }
 for session in kcat_session.py kafka_python_session.py kafkajs_session.js group_session.py; do

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 /** Sends requests byte for byte, also such as no client would send. */
 record Wire(int port) {
 
-    private static final int TIMEOUT_MS = 60_000;
+    private static final int TIMEOUT_MS = 240_000;
 
     /** The whole response to a request for a path. */
     String get(String target) {

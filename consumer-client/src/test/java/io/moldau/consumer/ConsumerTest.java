@@ -184,9 +184,10 @@ class ConsumerTest {
         try (Consumer<String, String> consumer = consumer()) {
             consumer.assign(List.of(T0, T1));
             take(consumer, 5);
-            consumer.poll(Duration.ofMillis(50));
-            change(() -> {
-                List<FetchRequest> fetches = cluster.fetches;
+            Awaitility.await().atMost(LONG).untilAsserted(() -> {
+consumer.poll(Duration.ZERO);
+List<FetchRequest> fetches = new ArrayList<>();
+change(() -> fetches.addAll(cluster.fetches));
                 FetchRequest last = fetches.get(fetches.size() - 1);
                 assertThat(last.sessionEpoch()).isPositive();
                 assertThat(last.topics()).isEmpty();

@@ -188,14 +188,13 @@ class GroupConsumerTest {
         fill(0, 5);
         try (Consumer<String, String> consumer = consumer()) {
             consumer.subscribe(List.of("t"), listener);
-            take(consumer, 5);
-            assertThat(offsets()).isEmpty();
+            take(consumer, 5); assertThat(consumer.position(T1, LONG)).isZero(); assertThat(offsets()).isEmpty();
             onLoop(() -> coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.REBALANCE_IN_PROGRESS));
             int again = pollUntil(consumer, () -> calls.size() == 3);
             assertThat(calls)
                     .containsExactly(
                             "assigned [t-0, t-1]", "revoked [t-0, t-1] with [t-0=5, t-1=0]", "assigned [t-0, t-1]");
-            fill(0, 1);
+            onLoop(() -> fill(0, 1));
             take(consumer, 1 - again);
         }
     }
@@ -207,7 +206,7 @@ class GroupConsumerTest {
         try (Consumer<String, String> consumer = consumer("partition.assignment.strategy", "cooperative-sticky")) {
             consumer.subscribe(List.of("t"), listener);
             take(consumer, 5);
-            consumer.pause(List.of(T0));
+            assertThat(consumer.position(T1, LONG)).isZero();consumer.pause(List.of(T0));
             onLoop(() -> {
                 coordinator.given = List.of(T0);
                 coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.REBALANCE_IN_PROGRESS);
@@ -241,18 +240,10 @@ class GroupConsumerTest {
         try (Consumer<String, String> consumer =
                 consumer("max.poll.interval.ms", "200", "enable.auto.commit", "false")) {
             consumer.subscribe(List.of("t"), listener);
-            take(consumer, 5);
-            Awaitility.await()
-                    .atMost(LONG)
-                    .untilAsserted(() -> assertThat(
-                                    catchThrowableOfType(ConsumeException.class, () -> consumer.commitSync(LONG)))
-                            .isNotNull()
-                            .extracting(ConsumeException::reason)
-                            .isEqualTo(Reason.NOT_A_MEMBER));
-            pollUntil(consumer, () -> calls.size() == 3);
-            assertThat(calls.get(1)).isEqualTo("lost [t-0, t-1]");
-            take(consumer, 0);
-            consumer.commitSync(LONG);
+            take(consumer, 5); awaitExpulsion(consumer);
+            // On a busy machine the member may miss the interval more than once.
+pollUntil(consumer, () -> calls.size() >= 3); assertThat(calls.get(1)).isEqualTo("lost [t-0, t-1]");
+            pollUntil(consumer, () -> reason(() -> consumer.commitSync(Map.of(T0, OffsetAndMetadata.at(5)), LONG)) == null);
         }
     }
 

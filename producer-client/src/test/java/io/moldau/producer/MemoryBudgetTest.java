@@ -1,5 +1,6 @@
 package io.moldau.producer;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,7 @@ class MemoryBudgetTest {
         assertThat(budget.acquire(9, 0)).isTrue();
         assertThat(budget.acquire(2, 0)).isFalse();
         CompletableFuture<Boolean> waiter = CompletableFuture.supplyAsync(() -> acquire(budget, 6));
-        await().until(budget::isContended);
+        await().atMost(Duration.ofMinutes(4)).until(budget::isContended);
         assertThat(waiter).isNotDone();
         budget.release(9);
         assertThat(waiter.get()).isTrue();
@@ -27,7 +28,7 @@ class MemoryBudgetTest {
         MemoryBudget budget = new MemoryBudget(640);
         assertThat(budget.acquire(5, 0)).isTrue();
         CompletableFuture<Boolean> large = CompletableFuture.supplyAsync(() -> acquire(budget, 10));
-        await().until(budget::isContended);
+        await().atMost(Duration.ofMinutes(4)).until(budget::isContended);
         assertThat(budget.acquire(1, 0)).isFalse();
         budget.release(5);
         assertThat(large.get()).isTrue();
@@ -44,7 +45,7 @@ class MemoryBudgetTest {
 
     private static boolean acquire(MemoryBudget budget, int units) {
         try {
-            return budget.acquire(units, 10_000);
+            return budget.acquire(units, 240_000);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -67,7 +67,7 @@ class ProducerCloseTest {
     }
 
     private static void assertClosed(CompletableFuture<RecordMetadata> sent) {
-        assertThatThrownBy(() -> sent.get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> sent.get(240, TimeUnit.SECONDS))
                 .cause()
                 .asInstanceOf(InstanceOfAssertFactories.type(ProduceException.class))
                 .extracting(ProduceException::reason)

@@ -1,5 +1,6 @@
 package io.moldau.chaos;
 
+import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -50,7 +51,7 @@ class DamageIT {
 
     @RegisterExtension
     static final BrokerFixture BROKER =
-            BrokerFixture.underTest(broker -> broker.with("zookeeper.session.timeout.ms", "1500"));
+            BrokerFixture.underTest(BrokerProcess::withQuickRestarts);
 
     @Test
     void theBrokerRecoversFilesThatACrashDamaged() throws Exception {

@@ -1,5 +1,6 @@
 package io.moldau.chaos;
 
+import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.history.Checker;
@@ -33,9 +34,7 @@ class KillIT {
     private static final Pattern RECOVERY = Pattern.compile("recovered " + TOPIC + "-\\d");
 
     @RegisterExtension
-    static final BrokerFixture BROKER = BrokerFixture.underTest(
-            // A broker that restarts before the end of its former session would find its id registered.
-            broker -> broker.with("zookeeper.session.timeout.ms", "1500"));
+    static final BrokerFixture BROKER = BrokerFixture.underTest(BrokerProcess::withQuickRestarts);
 
     @Test
     void noAcknowledgedRecordIsLost() throws Exception {
@@ -76,7 +75,7 @@ class KillIT {
         Awaitility.await("progress")
                 .atMost(Limits.HANG)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
+                .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
                     long total = 0;
                     boolean all = true;

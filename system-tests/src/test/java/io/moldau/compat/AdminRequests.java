@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import io.moldau.process.Limits;
 import static io.moldau.compat.AdminRequest.outcome;
 
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class AdminRequests {
     private static final String FILLED = DifferentialIT.FILLED;
     private static final TopicPartition P0 = new TopicPartition(FILLED, 0);
     private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, FILLED);
-    private static final long WAIT_LIMIT_NS = 5_000_000_000L;
+    
     private static final String RATE = "leader.replication.throttled.rate";
     private static final String DIRECTORIES_RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -508,7 +509,7 @@ final class AdminRequests {
      * @param awaited a pattern to wait for in the response: Kafka acknowledges a change before it is in force
      */
     private static String synonyms(Admin admin, ConfigResource resource, String key, String awaited) throws Exception {
-        long endNs = System.nanoTime() + WAIT_LIMIT_NS;
+        long endNs = System.nanoTime() + Limits.HANG.toNanos();
         Pattern pattern = Pattern.compile(awaited);
         String answer = synonyms(admin, resource, key);
         while (!pattern.matcher(answer).find() && System.nanoTime() < endNs) {

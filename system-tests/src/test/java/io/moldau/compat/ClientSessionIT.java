@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -30,7 +31,7 @@ class ClientSessionIT {
                 List.of("-Xmx256m", Log4j.option(BROKER.directory())),
                 ClassPaths.kafkaClients(version),
                 List.of(ClientSession.class.getName(), BROKER.bootstrap(), Integer.toString(RECORDS)));
-        assertThat(session.awaitExit(Duration.ofMinutes(3))).as(session::tail).isZero();
+        assertThat(session.awaitExit(Limits.HANG)).as(session::tail).isZero();
         assertThat(session.output()).contains("PASSED: kafka-clients " + version);
     }
 }

@@ -42,7 +42,7 @@ class CompactionIT {
     private static BrokerProcess withBusyCleaner(BrokerProcess broker) {
         return broker.with("log.cleaner.backoff.ms", "100")
                 .with("log.cleaner.dedupe.buffer.size", "4000000")
-                .with("zookeeper.session.timeout.ms", "1500");
+                ;
     }
 
     @Test
@@ -76,7 +76,7 @@ class CompactionIT {
         System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT-kills");
         try (BrokerProcess broker = withBusyCleaner(new BrokerProcess(BrokerKind.underTest(), directory))
-                .with("log.cleaner.backoff.ms", "10")
+                .withQuickRestarts().with("log.cleaner.backoff.ms", "10")
                 .with("log.cleaner.io.max.bytes.per.second", "1000000")
                 .start()) {
             create(broker, (short) 1);

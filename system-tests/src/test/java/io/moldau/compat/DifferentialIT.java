@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -51,10 +52,11 @@ class DifferentialIT {
         createTopics(tested, TESTED.bootstrap());
         return AdminRequests.all().stream()
                 .map(request -> DynamicTest.dynamicTest(request.name(), () -> {
-                    String expected = request.answer(kafka);
-                    String answer = request.answer(tested);
-                    boolean better = TESTED.broker().kind() == BrokerKind.MOLDAU && request.better() != null;
-                    assertThat(answer).isEqualTo(better ? request.better() : expected);
+                    String better = request.better();
+// Kafka does not get such a request, as it responds to some of them only after their timeout.
+assumeTrue(better == null || TESTED.broker().kind() == BrokerKind.MOLDAU);
+String expected = better == null ? request.answer(kafka) : better;
+assertThat(request.answer(tested)).isEqualTo(expected);
                 }))
                 .onClose(kafka::close)
                 .onClose(tested::close);

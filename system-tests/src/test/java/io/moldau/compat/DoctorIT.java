@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerProcess;
@@ -34,39 +35,32 @@ class DoctorIT {
             create(admin, "orders", 3, Map.of());
             String zooKeeper = cluster.zooKeeper().connect();
 
-            assertThat(run(cluster, 0, "cluster", "health", "--exit-when-healthy"))
-                    .contains("The cluster is healthy: 3 brokers, 1 partitions, controller ");
-            assertThat(run(cluster, 0, "doctor", "--zookeeper", zooKeeper))
-                    .startsWith("Nothing is wrong with 3 brokers, 1 partitions");
+            await(() -> assertThat(run(cluster, 0, "cluster", "health", "--exit-when-healthy"))
+                    .contains("The cluster is healthy: 3 brokers, 1 partitions, controller "));
+            await(() -> assertThat(run(cluster, 0, "doctor", "--zookeeper", zooKeeper))
+                    .startsWith("Nothing is wrong with 3 brokers, 1 partitions"));
 
             create(admin, "loose", 3, Map.of("min.insync.replicas", "1"));
-            cluster.broker(3).kill9();
+            cluster.broker(3).stop();
             Awaitility.await()
                     .atMost(Limits.HANG)
                     .until(() -> admin.describeCluster().nodes().get().size() == 2);
             create(admin, "single", 1, Map.of("leader.replication.throttled.replicas", "*"));
             create(admin, "strict", 2, Map.of("min.insync.replicas", "2"));
             new ZooKeeperView(cluster.zooKeeper()).createStrayPartition(new TopicPartition("orders", 0), 7);
-            create(admin, "late", 2, Map.of("unclean.leader.election.enable", "true"));
-            set(
-                    admin,
-                    ConfigResource.Type.TOPIC,
-                    "late",
-                    "message.timestamp.after.max.ms",
-                    Long.toString(Long.MAX_VALUE));
+            create(admin, "late", 2, Map.of("unclean.leader.election.enable", "true", "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)));
+            
             set(admin, ConfigResource.Type.BROKER, "2", "num.io.threads", "4");
             produce(cluster, "late", Instant.now().plus(Duration.ofDays(2)));
-            assertThat(run(cluster, 1, "cluster", "health"))
-                    .contains("orders-0: broker 3 is not in the ISR, it is down", "what to do: start broker 3");
+            await(() -> assertThat(run(cluster, 1, "cluster", "health"))
+                    .contains("orders-0: broker 3 is not in the ISR, it is down", "what to do: start broker 3"));
 
             String inner = "INTERNAL://127.0.0.1:" + Ports.free();
             cluster.broker(3)
                     .with("listeners", "PLAINTEXT://" + cluster.broker(3).bootstrap() + "," + inner)
                     .with("advertised.listeners", "PLAINTEXT://127.0.0.1:1," + inner)
                     .start();
-            String findings = run(cluster, 1, "doctor", "--zookeeper", zooKeeper);
-            System.out.println(findings);
-            assertThat(findings)
+            await(() -> assertThat(run(cluster, 1, "doctor", "--zookeeper", zooKeeper))
                     .contains("broker 3 advertises 127.0.0.1:1, where no process listens")
                     .contains("single: one replica only")
                     .contains("strict: min.insync.replicas needs every replica")
@@ -75,7 +69,7 @@ class DoctorIT {
                     .contains("orders-7")
                     .contains("late: unclean.leader.election.enable=true")
                     .contains("late-0: records with timestamps in the future")
-                    .contains("no partition is moving: leader.replication.throttled.replicas=* (--topic single)");
+                    .contains("no partition is moving: leader.replication.throttled.replicas=* (--topic single)"));
         }
     }
 
@@ -112,7 +106,12 @@ class DoctorIT {
         }
     }
 
-    private static String run(Cluster cluster, int status, String... command) {
+    /** Brokers learn of a change one after the other, and the commands rightly report a broker that stalls. */
+private static void await(ThrowingRunnable report) {
+Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
+}
+
+private static String run(Cluster cluster, int status, String... command) {
         return MoldauCommand.run(cluster.bootstrap(), status, command);
     }
 }

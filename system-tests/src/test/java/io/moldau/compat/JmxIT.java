@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +71,9 @@ class JmxIT {
             // The controller calls its own broker without a request.
             "request=UpdateMetadata Mean",
             "request=UpdateMetadata 99thPercentile",
-            // The slowest request is often the first.
+            // A request waits in the queue for a moment only, in which the test may read the gauge.
+"RequestQueueSize Value",
+// The slowest request is often the first.
             "request=Metadata 99thPercentile",
             // Each broker decides by itself when it flushes, and often reads from memory alone.
             "LogFlushRateAndTimeMs Count",
@@ -99,10 +102,10 @@ class JmxIT {
         moldauBroker = broker(BrokerKind.MOLDAU).with("moldau.http.port", Integer.toString(HTTP_PORT));
         kafka = JmxBeans.start(kafkaBroker, KAFKA_EXPORTER.jvmOption(kafkaBroker.directory()));
         moldau = JmxBeans.start(moldauBroker, MOLDAU_EXPORTER.jvmOption(moldauBroker.directory()));
-        ofKafka = new Dashboards(kafka);
+        awaitIdle(kafka);awaitIdle(moldau);ofKafka = new Dashboards(kafka);
         ofMoldau = new Dashboards(moldau);
-        runSession(kafkaBroker.bootstrap(), ofKafka);
-        runSession(moldauBroker.bootstrap(), ofMoldau);
+        runSession(kafkaBroker.bootstrap(), kafka, ofKafka);
+        runSession(moldauBroker.bootstrap(), moldau, ofMoldau);
         // MBeans of single topics appear with the next tick.
         await().atMost(Limits.HANG)
                 .until(() -> general(moldau.names())
@@ -112,7 +115,15 @@ class JmxIT {
                                 "kafka.log:type=Log,name=Size,topic=orders,partition=0")));
     }
 
-    private static BrokerProcess broker(BrokerKind kind) {
+    /** Waits until the gauges show the end of the start, so that only the session moves them. */
+private static void awaitIdle(JmxBeans broker) {
+await().atMost(Limits.HANG).untilAsserted(() -> {
+assertThat(broker.read("kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value")).isEqualTo("1");
+assertThat(broker.read("kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0", "connection-count")).isIn("0", "0.0");
+});
+}
+
+private static BrokerProcess broker(BrokerKind kind) {
         return new BrokerProcess(kind, RUN.resolve(kind.toString()))
                 .with("num.network.threads", "2")
                 // The timestamps of the records are old.
@@ -133,7 +144,7 @@ class JmxIT {
     }
 
     /** Each record is a batch of its own with a fixed timestamp, so that both brokers receive the same bytes. */
-    private static void runSession(String bootstrap, Dashboards watching) throws Exception {
+    private static void runSession(String bootstrap, JmxBeans beans, Dashboards watching) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
                     .all()
@@ -153,7 +164,7 @@ class JmxIT {
                         "bootstrap.servers",
                         bootstrap,
                         "group.id",
-                        "readers",
+                        "readers", "heartbeat.interval.ms", 200,
                         "auto.offset.reset",
                         "earliest",
                         "enable.auto.commit",
@@ -167,11 +178,12 @@ class JmxIT {
                 return read[0] == RECORDS;
             });
             consumer.commitSync();
-            // While the consumer waits for more, its fetches are parked.
+            // While the consumer waits for more, its fetches are parked, and it sends heartbeats.
             await().atMost(Limits.HANG).until(() -> {
                 consumer.poll(Duration.ofMillis(100));
                 watching.read();
-                return watching.moves("PurgatorySize,delayedOperation=Fetch");
+                return Stream.of("delayedOperation=Fetch", "NumIncrementalFetchSessions", "connection-count").allMatch(watching::moves)
+&& general(beans.names()).contains("kafka.network:type=RequestMetrics,name=RequestsPerSec,request=Heartbeat,version");
             });
         }
     }
@@ -280,7 +292,12 @@ class JmxIT {
     }
 
     @Test
-    void alertsAndDashboardReadMetricsThatExist() throws IOException {
+    void alertsAndDashboardReadMetricsThatExist() {
+// A scrape leaves the lag of groups out while its lookup takes long.
+await().atMost(Limits.HANG).untilAsserted(JmxIT::assertMonitoredMetricsExist);
+}
+
+private static void assertMonitoredMetricsExist() throws IOException {
         Set<String> present = PrometheusText.scrape(HTTP_PORT).samples().keySet().stream()
                 .map(name -> name.replaceFirst("\\{.*", ""))
                 .collect(Collectors.toSet());

@@ -86,7 +86,7 @@ abstract class MoldauGroupSession {
         createTopic("crash", PARTITIONS);
         try (MemberGroup group = group("crash", "crash")) {
             group.start("one", Kind.MOLDAU);
-            group.startProcess("two", Kind.MOLDAU);
+            group.startProcess("two", Kind.MOLDAU, "session.timeout.ms=15000");
             await(group, history -> owns(history, Map.of("one", 3, "two", 3)));
             group.kill("two");
             produce("crash");
@@ -98,7 +98,7 @@ abstract class MoldauGroupSession {
     @Test
     void aStaticMemberRestartsWithoutARebalance() throws Exception {
         createTopic("static", PARTITIONS);
-        try (MemberGroup group = group("static", "static", "session.timeout.ms=15000")) {
+        try (MemberGroup group = group("static", "static")) {
             group.start("one", Kind.MOLDAU, "group.instance.id=a");
             group.start("two", Kind.MOLDAU, "group.instance.id=b");
             await(group, history -> owns(history, Map.of("one", 3, "two", 3)));

@@ -239,7 +239,8 @@ abstract class MoldauProducerSession {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             int read = 0;
-            for (int polls = 0; read < count && polls < 200; polls++) {
+            long deadlineNs = System.nanoTime() + Limits.HANG.toNanos();
+while (read < count && System.nanoTime() < deadlineNs) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
                     checksum.add(record.timestamp(), record.key(), record.value(), record.headers());
                     read++;

@@ -66,7 +66,8 @@ class TakeOverIT {
     private static BrokerProcess broker(BrokerKind kind, Path directory, String name, ZooKeeperProcess zooKeeper) {
         return new BrokerProcess(kind, directory.resolve(name))
                 .with("log.dirs", directory.resolve("shared").toString())
-                .with("zookeeper.connect", zooKeeper.connect());
+                .with("zookeeper.session.timeout.ms", "15000") // a successor waits for the end of the session
+.with("zookeeper.connect", zooKeeper.connect());
     }
 
     private static Map<String, List<String>> read(BrokerProcess broker, List<SampleTopic> topics) {

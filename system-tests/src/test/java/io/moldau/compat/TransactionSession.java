@@ -35,7 +35,7 @@ final class TransactionSession {
     private static final int TRANSACTIONS = 30;
     private static final int ABORTED_EVERY = 3;
     private static final int SHORT_TIMEOUT_MS = 1_000;
-    private static final int LONG_TIMEOUT_MS = 60_000;
+    private static final int LONG_TIMEOUT_MS = Limits.HANG_MS;
 
     private final String bootstrap;
     private final String version = AppInfoParser.getVersion();

@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -47,7 +48,7 @@ class TransactionsIT {
                 List.of("-Xmx256m", Log4j.option(BROKER.directory())),
                 ClassPaths.kafkaClients(version),
                 List.of(TransactionSession.class.getName(), BROKER.bootstrap()));
-        assertThat(session.awaitExit(Duration.ofMinutes(3))).as(session::tail).isZero();
+        assertThat(session.awaitExit(Limits.HANG)).as(session::tail).isZero();
         assertThat(session.output()).contains("PASSED: kafka-clients " + version);
     }
 

@@ -111,7 +111,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
                 "bootstrap.servers",
                 bootstrap(),
                 "request.timeout.ms",
-                10_000,
+                Limits.HANG_MS,
                 "default.api.timeout.ms",
                 Limits.HANG_MS));
     }

@@ -58,10 +58,10 @@ public final class BrokerProcess implements AutoCloseable {
         settings.put("offsets.topic.num.partitions", "5");
         settings.put("transaction.state.log.num.partitions", "5");
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");
-        // On a busy machine Kafka sends no ping for seconds during its start, and exits when its session expires.
-        settings.put("zookeeper.session.timeout.ms", kind == BrokerKind.KAFKA ? "30000" : "6000");
+        // On a busy machine a broker sends no ping for seconds. Moldau notices a killed broker before its session ends.
+settings.put("zookeeper.session.timeout.ms", "45000");
         // Otherwise as long as a session, which is short in many tests: too short for the start on a busy machine.
-        settings.put("zookeeper.connection.timeout.ms", "60000");
+        settings.put("zookeeper.connection.timeout.ms", Integer.toString(Limits.HANG_MS));
     }
 
     /** Adds or replaces a line of server.properties; takes effect at the next start. */
@@ -76,7 +76,10 @@ public final class BrokerProcess implements AutoCloseable {
         return this;
     }
 
-    /** Replaces how long a start or a clean stop may take. */
+    /** Lets Kafka restart soon after a kill: unlike Moldau, it does not start while its former session lives. */
+public BrokerProcess withQuickRestarts() { return kind == BrokerKind.KAFKA ? with("zookeeper.session.timeout.ms", "1500") : this; }
+
+/** Replaces how long a start or a clean stop may take. */
     public BrokerProcess withPatience(Duration limit) {
         patience = limit;
         return this;

@@ -83,10 +83,10 @@ final class ClassArchive {
         return options;
     }
 
-    /** Takes what the run has recorded; if that is nothing, a later run records. */
-    void onExit() {
+    /** Takes what the run has recorded; a later run records if that is nothing, or if a kill may have cut it short. */
+    void onExit(boolean killed) {
         try {
-            if (isRecording && Files.exists(recording) && Files.size(recording) > 0) {
+            if (isRecording && !killed && Files.exists(recording) && Files.size(recording) > 0) {
                 Files.move(recording, archive, StandardCopyOption.ATOMIC_MOVE);
             } else if (isRecording) {
                 Files.deleteIfExists(recording);

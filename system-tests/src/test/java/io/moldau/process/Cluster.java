@@ -109,7 +109,8 @@ public final class Cluster implements AutoCloseable {
                 "bootstrap.servers",
                 bootstrap(),
                 "request.timeout.ms",
-                10_000,
+                30_000, // then the client gives up on a paused broker
+
                 "default.api.timeout.ms",
                 Limits.HANG_MS,
                 "metadata.max.age.ms",

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JavaProcess implements Program {
 
-    private static final int ARCHIVE_SECONDS = 30;
+    private static final int ARCHIVE_SECONDS = 120;
+
+/** The exit status after SIGKILL. */
+private static final int KILLED = 137;
 
     /**
      * The options of every child: most run for seconds only, in which the optimising compiler costs more time than it
@@ -140,7 +143,7 @@ public final class JavaProcess implements Program {
                 throw new AssertionError(name + " still ran after " + limit + "\n" + tail());
             }
             if (archive != null) {
-                archive.onExit();
+                archive.onExit(process.exitValue() == KILLED);
             }
             return process.exitValue();
         } catch (InterruptedException e) {

@@ -35,7 +35,7 @@ public final class KafkaDumpLog {
                 List.of("-Xmx256m", Log4j.option(directory)),
                 ClassPaths.kafka(),
                 command);
-        assertThat(tool.awaitExit(Duration.ofMinutes(2))).as(tool::tail).isZero();
+        assertThat(tool.awaitExit(Limits.HANG)).as(tool::tail).isZero();
         List<String> errors = tool.output()
                 .lines()
                 .filter(line -> !line.contains("payload"))

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Sends a broker one metadata request: a client would hide the first responses by retrying. */
 public final class MetadataProbe {
 
-    private static final int TIMEOUT_MS = 2_000;
+    private static final int TIMEOUT_MS = 30_000;
     private static final short METADATA = 3;
     private static final short VERSION = 1;
 
@@ -28,7 +28,7 @@ public final class MetadataProbe {
      */
     public record Answer(int brokers, List<ErrorCode> topicErrors) {}
 
-    /** Sends one request; empty if there is no response within two seconds. */
+    /** Sends one request; empty if there is no response in time. */
     public static Optional<Answer> ask(InetSocketAddress broker, String... topics) {
         try (Socket socket = new Socket()) {
             socket.connect(broker, TIMEOUT_MS);

@@ -12,7 +12,7 @@ final class Readiness {
     static void await(InetSocketAddress broker, JavaProcess process, Duration limit) {
         Awaitility.await("a metadata response of " + broker)
                 .atMost(limit)
-                .pollInterval(Duration.ofMillis(20))
+                .pollInterval(Duration.ofMillis(50))
                 .pollDelay(Duration.ZERO)
                 .until(() -> !process.isAlive() || knowsABroker(broker));
         if (!process.isAlive()) {

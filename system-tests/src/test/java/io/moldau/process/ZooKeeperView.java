@@ -15,7 +15,7 @@ import org.apache.zookeeper.ZooKeeper;
 /** The state of a cluster in ZooKeeper, which each call reads again. */
 public final class ZooKeeperView {
 
-    private static final int SESSION_MS = 10_000;
+    private static final int SESSION_MS = 60_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String server;

@@ -1,10 +1,17 @@
 package io.moldau.broker.network;
 
+import org.jspecify.annotations.Nullable;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.system.SystemClock;
 
-/** A clock on which time passes {@code factor} times as fast, for patience that a test does not have. */
-record FastClock(int factor) implements Clock {
+/** A clock that stands still until {@link #start}, and then runs a hundred times as fast as real time. Any thread. */
+final class FastClock implements Clock {
+private static final int FACTOR = 100;
+
+private volatile @Nullable Long startNanos;
+
+void start() { startNanos = SystemClock.INSTANCE.nanos(); }
+
 
     @Override
     public long wallMs() {
@@ -13,6 +20,7 @@ record FastClock(int factor) implements Clock {
 
     @Override
     public long nanos() {
-        return factor * SystemClock.INSTANCE.nanos();
+        Long start = startNanos;
+return start == null ? 0 : FACTOR * (SystemClock.INSTANCE.nanos() - start);
     }
 }

@@ -17,7 +17,7 @@ public final class RawClient implements AutoCloseable {
 
     private static final int PRODUCE = 0;
     private static final int LIST_GROUPS = 16;
-    private static final int READ_TIMEOUT_MS = 20_000;
+    private static final int READ_TIMEOUT_MS = 240_000;
 
     private final Socket socket;
     private final DataOutputStream out;

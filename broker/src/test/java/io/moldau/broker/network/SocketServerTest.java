@@ -35,6 +35,7 @@ class SocketServerTest {
 
     private final Queue<Request> received = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
+private final FastClock clock = new FastClock();
 
     private void keep(Request request) {
         received.add(request);
@@ -96,7 +97,7 @@ class SocketServerTest {
                 received.remove().respond(EMPTY);
                 assertThat(client.response()).isEqualTo(i);
             }
-            assertThat(broker.server().requestMemoryBytes()).isZero();
+            await(() -> broker.server().requestMemoryBytes() == 0);
         }
     }
 
@@ -209,7 +210,7 @@ class SocketServerTest {
                 assertThat(client.response()).isEqualTo(i);
             }
             writer.join();
-            assertThat(broker.server().requestMemoryBytes()).isZero();
+            await(() -> broker.server().requestMemoryBytes() == 0);
         }
     }
 
@@ -267,7 +268,7 @@ class SocketServerTest {
     @Test
     void requestMemoryHoldsBackLargeRequestsUntilItIsReleased() throws Exception {
         Map<String, String> small = Map.of("socket.request.max.bytes", "100000", "queued.max.request.bytes", "100000");
-        try (TestBroker broker = new TestBroker(this::keep, small);
+        try (TestBroker broker = new TestBroker(this::keep, small, clock);
                 RawClient first = new RawClient(broker.port());
                 RawClient second = new RawClient(broker.port())) {
             first.request(1, 90_000).request(2, 90_000).request(3, 90_000).flush();
@@ -283,14 +284,14 @@ class SocketServerTest {
             assertThat(List.of(first.response(), first.response(), first.response()))
                     .containsExactly(1, 2, 3);
             assertThat(second.response()).isEqualTo(4);
-            assertThat(broker.server().requestMemoryBytes()).isZero();
+            await(() -> broker.server().requestMemoryBytes() == 0);
         }
     }
 
     @Test
     void aFrameThatWouldPassTwiceTheMemoryCostsItsConnection() throws Exception {
         Map<String, String> small = Map.of("socket.request.max.bytes", "10000", "queued.max.request.bytes", "10000");
-        try (TestBroker broker = new TestBroker(this::keep, small);
+        try (TestBroker broker = new TestBroker(this::keep, small, clock);
                 RawClient first = new RawClient(broker.port());
                 RawClient second = new RawClient(broker.port());
                 RawClient third = new RawClient(broker.port())) {
@@ -375,14 +376,14 @@ class SocketServerTest {
         int largest = 200_000;
         Map<String, String> little =
                 Map.of("queued.max.request.bytes", "" + largest, "socket.request.max.bytes", "" + largest);
-        try (TestBroker broker = new TestBroker(this::answer, little, new FastClock(100));
+        try (TestBroker broker = new TestBroker(this::answer, little, clock);
                 RawClient stalled = new RawClient(broker.port());
                 RawClient small = new RawClient(broker.port());
                 RawClient large = new RawClient(broker.port())) {
             stalled.header(LIST_GROUPS, 0, 1, largest)
                     .raw(new byte[largest - 11])
                     .flush();
-            await(() -> broker.server().requestMemoryBytes() >= largest);
+            await(() -> broker.server().requestMemoryBytes() >= largest); clock.start();
 
             assertThat(small.request(2, 0).flush().response())
                     .as("a small one gets past")
@@ -415,11 +416,11 @@ class SocketServerTest {
                 return false;
             }
         };
-        try (TestBroker broker = new TestBroker(handler, little, new FastClock(100));
+        try (TestBroker broker = new TestBroker(handler, little, clock);
                 RawClient blocked = new RawClient(broker.port());
                 RawClient other = new RawClient(broker.port())) {
             blocked.request(1, 0).request(2, largest - 10).flush();
-            await(() -> broker.server().requestMemoryBytes() >= largest);
+            await(() -> broker.server().requestMemoryBytes() >= largest); clock.start();
 
             assertThat(other.request(fast, 100_000).flush().response()).isEqualTo(fast);
             assertThat(blocked.isClosedByBroker()).isTrue();
@@ -538,9 +539,9 @@ class SocketServerTest {
 
     @Test
     void silenceClosesTheConnection() throws Exception {
-        try (TestBroker broker = new TestBroker(this::answer, Map.of("connections.max.idle.ms", "300"));
+        try (TestBroker broker = new TestBroker(this::answer, Map.of("connections.max.idle.ms", "300"), clock);
                 RawClient client = new RawClient(broker.port())) {
-            assertThat(client.request(1, 0).flush().response()).isEqualTo(1);
+            assertThat(client.request(1, 0).flush().response()).isEqualTo(1); clock.start();
             assertThat(client.isClosedByBroker()).isTrue();
         }
     }
@@ -622,7 +623,7 @@ class SocketServerTest {
                 RawClient client = new RawClient(broker.port())) {
             client.request(1, 0).flush();
             assertThat(client.isClosedByBroker()).isTrue();
-            assertThat(released).hasValue(1);
+            await(() -> released.get() == 1);
         }
     }
 

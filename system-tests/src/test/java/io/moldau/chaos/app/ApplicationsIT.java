@@ -96,7 +96,7 @@ class ApplicationsIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("zookeeper.session.timeout.ms", "2500")
+        broker.with("replica.lag.time.max.ms", "60000")
                 .with("group.initial.rebalance.delay.ms", "500")
                 .with("offsets.topic.replication.factor", "3")
                 .with("offsets.topic.num.partitions", "6")

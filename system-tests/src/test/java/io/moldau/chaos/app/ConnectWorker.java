@@ -1,5 +1,7 @@
 package io.moldau.chaos.app;
 
+import io.moldau.process.Limits;
+import org.awaitility.Awaitility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.ClassPaths;
@@ -38,6 +40,8 @@ final class ConnectWorker implements AutoCloseable {
                 bootstrap.servers=%s
                 listeners=%s
                 group.id=connect-cluster
+                session.timeout.ms=60000
+                scheduled.rebalance.max.delay.ms=0
                 config.storage.topic=connect-configs
                 offset.storage.topic=connect-offsets
                 status.storage.topic=connect-status
@@ -71,19 +75,20 @@ final class ConnectWorker implements AutoCloseable {
     /**
      * Copies lines that are appended to {@code source} into the topic, and from the topic to the end of {@code sink}.
      */
-    void copy(Path source, Path sink) throws IOException, InterruptedException {
+    void copy(Path source, Path sink) {
         put("file-source", "FileStreamSourceConnector", source, "\"topic\":\"" + TOPIC + "\"");
         put("file-sink", "FileStreamSinkConnector", sink, "\"topics\":\"" + TOPIC + "\"");
     }
 
-    private void put(String name, String connector, Path file, String topic) throws IOException, InterruptedException {
+    private void put(String name, String connector, Path file, String topic) {
         String config = "{\"connector.class\":\"%s%s\",\"tasks.max\":\"1\",\"file\":\"%s\",%s}"
                 .formatted(CONNECTORS, connector, file, topic);
         HttpRequest request = HttpRequest.newBuilder(address.resolve("/connectors/" + name + "/config"))
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(config))
                 .build();
-        var answer = http.send(request, BodyHandlers.ofString());
+        // The worker responds with a conflict while its group rebalances, as it does after each new connector.
+var answer = Awaitility.await(name).atMost(Limits.HANG).until(() -> http.send(request, BodyHandlers.ofString()), response -> response.statusCode() != 409);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
     }
 

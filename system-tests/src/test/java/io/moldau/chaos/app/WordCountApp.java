@@ -43,7 +43,7 @@ final class WordCountApp implements AutoCloseable {
                 "state.dir=" + directory.resolve("streams"),
                 "replication.factor=3",
                 "commit.interval.ms=500",
-                "main.consumer.session.timeout.ms=6000",
+                
                 "auto.offset.reset=earliest",
                 "dsl.store.suppliers.class="
                         + "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers"));

@@ -1,5 +1,6 @@
 package io.moldau.chaos.cluster;
 
+import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerKind;
@@ -123,9 +124,9 @@ class TransactionsTakeOverIT {
                         "transactional.id",
                         transactionalId,
                         "transaction.timeout.ms",
-                        600_000,
+                        900_000,
                         "max.block.ms",
-                        30_000),
+                        Limits.HANG_MS),
                 new StringSerializer(),
                 new StringSerializer());
         producers.add(producer);

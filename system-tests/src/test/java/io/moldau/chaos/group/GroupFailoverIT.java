@@ -74,7 +74,10 @@ class GroupFailoverIT {
             group.start("three", java, "partition.assignment.strategy=" + javasName(assignor));
             Map<String, Integer> shares = Map.of("one", 2, "two", 2, "three", 2);
             await(group, () -> assertThat(group.history().sizes()).isEqualTo(shares));
-            int rebalances = group.history().rebalances();
+            // A member that keeps its share may report the last assignment later, but does so before it commits.
+write(producer);
+await(group, () -> assertThat(committed(admin)).isEqualTo(written));
+int rebalances = group.history().rebalances();
 
             for (Consumer<BrokerProcess> end : ENDS) {
                 List<Future<RecordMetadata>> before = write(producer);
@@ -92,7 +95,7 @@ class GroupFailoverIT {
                 await(group, () -> assertThat(group.history().distinctReads()).isEqualTo(written));
                 coordinator.start();
                 await(group, () -> assertInSync(admin));
-                assertLogged(cluster.grep(led), led, coordinatorId);
+                await(group, () -> assertLogged(cluster.grep(led), led, coordinatorId));
             }
             GroupHistory history = group.history();
             assertThat(history.sizes()).isEqualTo(shares);
@@ -105,7 +108,7 @@ class GroupFailoverIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("zookeeper.session.timeout.ms", "2500")
+        broker.with("replica.lag.time.max.ms", "60000")
                 .with("group.initial.rebalance.delay.ms", "0")
                 .with("offsets.topic.replication.factor", "3")
                 .with("offsets.topic.num.partitions", "3")
@@ -126,7 +129,11 @@ class GroupFailoverIT {
         return sent;
     }
 
-    private static int coordinator(Admin admin) throws Exception {
+    private static long committed(Admin admin) throws Exception {
+return admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().values().stream().mapToLong(offset -> offset.offset()).sum();
+}
+
+private static int coordinator(Admin admin) throws Exception {
         return Objects.requireNonNull(
                         admin.describeConsumerGroups(List.of(GROUP)).all().get().get(GROUP))
                 .coordinator()

@@ -133,7 +133,7 @@ class RecoveryIT {
     }
 
     private static void settings(BrokerProcess broker, boolean checkpoints) {
-        broker.with("zookeeper.session.timeout.ms", "2500")
+        broker.with("replica.lag.time.max.ms", "60000")
                 .with("group.initial.rebalance.delay.ms", "500")
                 .with("offsets.topic.replication.factor", "3")
                 .with("offsets.topic.num.partitions", "1")

@@ -1,5 +1,6 @@
 package io.moldau.chaos.input;
 
+import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -53,7 +54,7 @@ class BadInputIT {
                     .all()
                     .get();
         }
-        correctClient = CorrectClient.start(BROKER.bootstrap(), CORRECT_CLIENT_TOPIC);
+        correctClient = CorrectClient.start(BROKER.bootstrap(), CORRECT_CLIENT_TOPIC, Limits.HANG);
         warmUp();
         heapBefore = LiveHeap.bytes(BROKER.broker().pid());
     }

@@ -1,5 +1,6 @@
 package io.moldau.chaos.input;
 
+import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,23 +23,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class CorrectClient {
 
-    private static final long TIMEOUT_MS = 5_000;
+    
     private static final long PAUSE_NS = 10_000_000;
 
     private final Thread thread = new Thread(this::run, "correct-client");
     private final String bootstrap;
+private final Duration maxDelay;
     private final TopicPartition partition;
     private volatile boolean ending;
     private volatile long confirmed;
     private volatile @Nullable Throwable failure;
 
-    private CorrectClient(String bootstrap, String topic) {
+    private CorrectClient(String bootstrap, String topic, Duration maxDelay) {this.maxDelay = maxDelay;
         this.bootstrap = bootstrap;
         this.partition = new TopicPartition(topic, 0);
     }
 
-    static CorrectClient start(String bootstrap, String topic) {
-        CorrectClient correctClient = new CorrectClient(bootstrap, topic);
+    static CorrectClient start(String bootstrap, String topic, Duration maxDelay) {
+        CorrectClient correctClient = new CorrectClient(bootstrap, topic, maxDelay);
         correctClient.thread.start();
         return correctClient;
     }
@@ -66,7 +68,7 @@ final class CorrectClient {
                 "all",
                 "linger.ms",
                 0,
-                "retries",
+                "request.timeout.ms", Limits.HANG_MS, "retries",
                 0,
                 "enable.idempotence",
                 false);
@@ -79,7 +81,7 @@ final class CorrectClient {
             while (!ending) {
                 long next = confirmed;
                 producer.send(new ProducerRecord<>(partition.topic(), 0, null, next))
-                        .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                        .get(maxDelay.toMillis(), TimeUnit.MILLISECONDS);
                 awaitRecord(consumer, next);
                 confirmed = next + 1;
                 LockSupport.parkNanos(PAUSE_NS); // the other clients need the processors, too
@@ -89,8 +91,8 @@ final class CorrectClient {
         }
     }
 
-    private static void awaitRecord(KafkaConsumer<Void, Long> consumer, long expected) {
-        long deadline = System.nanoTime() + Duration.ofMillis(TIMEOUT_MS).toNanos();
+    private void awaitRecord(KafkaConsumer<Void, Long> consumer, long expected) {
+        long deadline = System.nanoTime() + maxDelay.toNanos();
         while (System.nanoTime() < deadline) {
             for (ConsumerRecord<Void, Long> record : consumer.poll(Duration.ofMillis(100))) {
                 if (record.offset() != expected || record.value() != expected) {
@@ -99,6 +101,6 @@ final class CorrectClient {
                 return;
             }
         }
-        throw new AssertionError("record " + expected + " was not consumed within " + TIMEOUT_MS + " ms");
+        throw new AssertionError("record " + expected + " was not consumed within " + maxDelay);
     }
 }

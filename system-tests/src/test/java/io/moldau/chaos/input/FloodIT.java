@@ -54,7 +54,7 @@ class FloodIT {
                     .all()
                     .get();
         }
-        correctClient = CorrectClient.start(BROKER.bootstrap(), "correct-client");
+        correctClient = CorrectClient.start(BROKER.bootstrap(), "correct-client", Duration.ofSeconds(5));
     }
 
     @AfterAll
@@ -169,7 +169,7 @@ class FloodIT {
             connection.send(Frames.empty().int32(100).int16(3).unsized());
             Awaitility.await("the broker closes")
                     .atMost(Duration.ofSeconds(40))
-                    .ignoreException(SocketTimeoutException.class)
+                    
                     .until(() -> connection.read() == null);
         }
     }

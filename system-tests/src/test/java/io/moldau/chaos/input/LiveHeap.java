@@ -1,5 +1,6 @@
 package io.moldau.chaos.input;
 
+import io.moldau.process.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ final class LiveHeap {
     static long bytes(long pid) throws IOException {
         Process jcmd = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(pid),
+                        "-J-Dsun.tools.attach.attachTimeout=" + Limits.HANG_MS, Long.toString(pid),
                         "GC.class_histogram")
                 .redirectErrorStream(true)
                 .start();

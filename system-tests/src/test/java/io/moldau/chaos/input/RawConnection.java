@@ -1,5 +1,6 @@
 package io.moldau.chaos.input;
 
+import io.moldau.process.Limits;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A TCP connection to a broker that sends arbitrary bytes. */
 final class RawConnection implements AutoCloseable {
 
-    static final int TIMEOUT_MS = 10_000;
+    static final int TIMEOUT_MS = Limits.HANG_MS;
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
     private final Socket socket = new Socket();

@@ -1,5 +1,6 @@
 package io.moldau.compat.group;
 
+import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -55,27 +56,27 @@ class GroupCommandsIT {
                 });
                 consumer.commitSync(Map.of(FIRST, new OffsetAndMetadata(4)));
 
-                assertThat(run(0, "group", "list", "--format", "json"))
+                await(() -> assertThat(run(0, "group", "list", "--format", "json"))
                         .isEqualTo("[{\"group\":\"billing\",\"state\":\"Stable\",\"protocol_type\":\"consumer\","
-                                + "\"coordinator\":1}]\n");
+                                + "\"coordinator\":1}]\n"));
                 long behindSeconds = (Instant.now().toEpochMilli() - (lastMs - 5 * STEP_MS)) / 1000;
-                String described = run(0, "group", "describe", "billing", "--format", "json");
+                await(() -> {String described = run(0, "group", "describe", "billing", "--format", "json");
                 assertThat(described)
                         .contains("\"state\":\"Stable\",\"protocol_type\":\"consumer\",\"protocol\":\"range\"")
                         .contains("\"instance\":\"till\"", "\"partitions\":[\"orders-0\",\"orders-1\"]")
                         .contains("\"partition\":1,\"committed\":null,\"end\":10,\"lag\":null,\"lag_seconds\":null");
                 long seconds = Long.parseLong(described.replaceAll("(?s).*\"lag\":6,\"lag_seconds\":(\\d+),.*", "$1"));
-                assertThat(seconds).isBetween(behindSeconds, behindSeconds + Limits.HANG.toSeconds());
+                assertThat(seconds).isBetween(behindSeconds, behindSeconds + Limits.HANG.toSeconds());});
                 assertThat(run(1, "group", "reset", "billing", "--to", "earliest"))
                         .isEqualTo("moldau: group billing has a member (Stable): stop its consumers first\n");
                 assertThat(run(1, "group", "delete", "billing"))
                         .isEqualTo("moldau: group billing has a member (Stable): stop its consumers first\n");
-                assertThat(run(1, "group", "describe", "biling"))
-                        .isEqualTo("moldau: there is no group biling; did you mean billing?\n");
+                await(() -> assertThat(run(1, "group", "describe", "biling"))
+                        .isEqualTo("moldau: there is no group biling; did you mean billing?\n"));
             }
             removeMembers(admin);
 
-            assertThat(run(0, "group", "list", "--state", "stable")).isEmpty();
+            await(() -> assertThat(run(0, "group", "list", "--state", "stable")).isEmpty());
             assertThat(run(0, "group", "reset", "billing", "--to", "210m")).contains("orders  0          4          6");
             assertThat(committed(admin)).isEqualTo(Map.of(FIRST, 4L));
             run(0, "group", "reset", "billing", "--to", "150m", "--topic", TOPIC, "--execute");
@@ -86,7 +87,7 @@ class GroupCommandsIT {
             run(0, "group", "reset", "billing", "--to", "3", "--execute");
             assertThat(committed(admin)).isEqualTo(Map.of(FIRST, 3L, SECOND, 3L));
             assertThat(run(0, "group", "delete", "billing")).isEqualTo("Deleted group billing.\n");
-            assertThat(run(0, "group", "list")).isEmpty();
+            await(() -> assertThat(run(0, "group", "list")).isEmpty());
         }
     }
 
@@ -113,8 +114,7 @@ class GroupCommandsIT {
                 "group.id",
                 "billing",
                 "group.instance.id",
-                "till",
-                "enable.auto.commit",
+                "till", "session.timeout.ms", Limits.HANG_MS, "enable.auto.commit",
                 "false");
         return new KafkaConsumer<>(settings, new VoidDeserializer(), new IntegerDeserializer());
     }
@@ -135,7 +135,12 @@ class GroupCommandsIT {
         return offsets;
     }
 
-    private static String run(int status, String... command) {
+    /** Commands that ask all brokers do without one that stalls for five seconds. */
+private static void await(ThrowingRunnable report) {
+Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
+}
+
+private static String run(int status, String... command) {
         return MoldauCommand.run(BROKER.bootstrap(), status, command);
     }
 }

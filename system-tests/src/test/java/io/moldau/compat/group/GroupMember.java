@@ -1,5 +1,6 @@
 package io.moldau.compat.group;
 
+import io.moldau.process.Limits;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class GroupMember implements Runnable, AutoCloseable, ConsumerRebalanceListener {
 
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final long CLOSE_LIMIT_S = 20;
+    
 
     private final PrintStream out;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -63,7 +64,7 @@ public final class GroupMember implements Runnable, AutoCloseable, ConsumerRebal
     public void close() {
         consumer.wakeup();
         try {
-            boolean inTime = closed.await(CLOSE_LIMIT_S, TimeUnit.SECONDS);
+            boolean inTime = closed.await(Limits.HANG.toSeconds(), TimeUnit.SECONDS);
             out.println(inTime ? "closed" : "closing took too long");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.moldau.compat.group;
 
+import io.moldau.process.Limits;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class GroupTool {
         for (String line : Files.readAllLines(Path.of(args[1]))) {
             System.out.println(); // the tool does not end the last line of a table
             System.out.println(PROMPT + line);
-            List<String> options = new ArrayList<>(List.of("--bootstrap-server", args[0]));
+            List<String> options = new ArrayList<>(List.of("--bootstrap-server", args[0], "--timeout", Integer.toString(Limits.HANG_MS)));
             options.addAll(Arrays.asList(line.split(" ", -1)));
             try {
                 tool.invoke(null, (Object) options.toArray(String[]::new));

@@ -77,7 +77,7 @@ final class Members implements AutoCloseable {
 
     @Override
     public void close() {
-        consumers.forEach(consumer -> consumer.close(Duration.ofSeconds(5)));
+        consumers.forEach(consumer -> consumer.close(Limits.HANG));
         consumers.clear();
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.compat.group;
 
+import io.moldau.process.Limits;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -52,7 +53,7 @@ final class SteadyWriter implements AutoCloseable {
     /** Stops, and waits until all records are written. */
     void finish() throws InterruptedException, ExecutionException {
         timer.shutdown();
-        if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
+        if (!timer.awaitTermination(Limits.HANG.toSeconds(),  TimeUnit.SECONDS)) {
             throw new AssertionError("the writer does not stop");
         }
         producer.flush();

@@ -25,7 +25,10 @@ final class TrialGroup implements AutoCloseable {
 
     private static final int PARTITIONS = 6;
     private static final int RECORDS_PER_SECOND = 500;
-    private static final int SESSION_TIMEOUT_MS = 3_000;
+    private static final int SESSION_TIMEOUT_MS = 120_000;
+
+/** For a member that crashes, as the group waits so long for it. It joins again if its session ends earlier. */
+private static final int SHORT_SESSION_TIMEOUT_MS = 5_000;
 
     private final BrokerFixture broker;
     private final Admin admin;
@@ -33,7 +36,7 @@ final class TrialGroup implements AutoCloseable {
     private final String assignor;
     private final SteadyWriter writer;
     private final List<RunningMember> members = new ArrayList<>();
-    private int sessionTimeoutMs = SESSION_TIMEOUT_MS;
+    
 
     private TrialGroup(BrokerFixture broker, Admin admin, String name, String assignor) {
         this.broker = broker;
@@ -56,10 +59,6 @@ final class TrialGroup implements AutoCloseable {
         return new TrialGroup(broker, admin, name, assignor);
     }
 
-    /** Sets the session timeout of members that start later. */
-    void sessionTimeoutMs(int timeoutMs) {
-        sessionTimeoutMs = timeoutMs;
-    }
 
     /** Starts a dynamic member. */
     RunningMember join(String version) {
@@ -80,7 +79,7 @@ final class TrialGroup implements AutoCloseable {
         Map<String, String> settings = new HashMap<>(own);
         settings.put("group.id", name);
         settings.put("partition.assignment.strategy", assignor);
-        settings.put("session.timeout.ms", Integer.toString(sessionTimeoutMs));
+        settings.put("session.timeout.ms", Integer.toString(inProcess ? SHORT_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS));
         settings.put("heartbeat.interval.ms", "300");
         String member = name + "-" + members.size();
         RunningMember started =

@@ -60,7 +60,7 @@ public final class MemberGroup implements AutoCloseable {
                 "group.id=" + groupId,
                 "auto.offset.reset=earliest",
                 "auto.commit.interval.ms=300",
-                "session.timeout.ms=6000",
+                "session.timeout.ms=60000",
                 "heartbeat.interval.ms=300",
                 "metadata.max.age.ms=1000"));
         this.properties.addAll(properties);

@@ -63,7 +63,11 @@ record ToolOutput(List<String> lines, int exitCode) {
                         && !line.contains("ERROR Reconfiguration failed") // Log4j 2 has no settings here
                         && !line.matches(OTHER_DEFAULTS))
                 .map(ToolOutput::normalised);
-        boolean isUnordered = UNORDERED.contains(Step.of(result.step()).tool());
+        Step step = Step.of(result.step());
+if (step.stopAt() != null) {
+lines = lines.distinct(); // the tool repeats its report until the stop reaches it
+}
+boolean isUnordered = UNORDERED.contains(step.tool());
         return new ToolOutput((isUnordered ? lines.sorted() : lines).toList(), result.exitCode());
     }
 

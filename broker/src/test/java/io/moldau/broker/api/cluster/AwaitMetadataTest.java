@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestDispatcher;
@@ -65,8 +66,11 @@ class AwaitMetadataTest {
     @Test
     void aRequestWaitsForTheFirstMetadata() throws Exception {
         try (RawClient client = new RawClient(broker.port())) {
-            sendRequest(client);
-            updateMetadata(7);
+            // The loop is held until the update, so that the timeout cannot come first.
+CompletableFuture<Void> sent = new CompletableFuture<>();
+home.execute(() -> { sent.join(); updateMetadata(7); });
+sendRequest(client);
+sent.complete(null);
             assertThat(readResponse(client, 0).controllerId()).isEqualTo(7);
             sendRequest(client);
             assertThat(readResponse(client, 0).controllerId()).isEqualTo(7);

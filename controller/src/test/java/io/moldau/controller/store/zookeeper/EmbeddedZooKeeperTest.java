@@ -77,7 +77,7 @@ class EmbeddedZooKeeperTest {
 
     private static CuratorFramework connect(EmbeddedZooKeeper server) {
         CuratorFramework client =
-                CuratorFrameworkFactory.newClient(server.address().servers(), new RetryOneTime(100));
+                CuratorFrameworkFactory.newClient(server.address().servers(), 60_000, 60_000, new RetryOneTime(100));
         client.start();
         return client;
     }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each test has a chroot of its own on one server, which tests the chroot as well. */
 class ZkMetadataStoreTest extends MetadataStoreContract {
 
-    /** The server deletes the nodes of an ended session no sooner than this. */
-    private static final int SESSION_TIMEOUT_MS = 4_000;
+    /** The longest that the server grants: no session ends because the machine is busy. */
+    private static final int SESSION_TIMEOUT_MS = 60_000;
 
     @TempDir
     static Path directory;
@@ -69,7 +69,7 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
     }
 
     private static ZkMetadataStore started(ZkAddress address, List<SessionEvent> seen) {
-        ZkMetadataStore started = new ZkMetadataStore(loop(), address, SESSION_TIMEOUT_MS, 6_000);
+        ZkMetadataStore started = new ZkMetadataStore(loop(), address, SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         started.start(seen::add);
         return started;
     }

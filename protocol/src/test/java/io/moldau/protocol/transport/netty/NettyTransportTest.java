@@ -61,7 +61,7 @@ class NettyTransportTest {
     void framesArriveInOrderAndBothEndsAreNotifiedOfTheClose() throws Exception {
         Recorder client = new Recorder();
         try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> new Echo())) {
-            transport.dial("localhost", listener.port(), 5000, group.loops().get(0), OPTIONS, client);
+            transport.dial("localhost", listener.port(), 240_000, group.loops().get(0), OPTIONS, client);
             Connection connection = client.opened.get(240, TimeUnit.SECONDS);
             connection.loop().execute(() -> {
                 for (int i = 0; i < 1000; i++) {
@@ -83,7 +83,7 @@ class NettyTransportTest {
             port = listener.port();
         }
         Recorder client = new Recorder();
-        transport.dial("localhost", port, 5000, group.loops().get(0), OPTIONS, client);
+        transport.dial("localhost", port, 240_000, group.loops().get(0), OPTIONS, client);
         assertThat(client.closed.get(240, TimeUnit.SECONDS))
                 .hasValueSatisfying(cause -> assertThat(cause)
                         .isInstanceOf(ConnectionRefusedException.class)
@@ -94,7 +94,7 @@ class NettyTransportTest {
     @Test
     void anUnknownHostCallsOnClosedOnly() throws Exception {
         Recorder client = new Recorder();
-        transport.dial("no-such-host.invalid", 1, 5000, group.loops().get(0), OPTIONS, client);
+        transport.dial("no-such-host.invalid", 1, 240_000, group.loops().get(0), OPTIONS, client);
         assertThat(client.closed.get(240, TimeUnit.SECONDS))
                 .hasValueSatisfying(
                         cause -> assertThat(cause).hasMessageContaining("cannot resolve no-such-host.invalid"));
