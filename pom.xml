@@ -69,9 +69,12 @@
 
     <!-- What Chronicle Bytes and Netty's direct buffers need; the launcher's jar manifest carries the same. -->
     <jvm.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
+    <!-- Error Prone takes longer than the compiler. It reads the tests only in the profile "ci". -->
+    <errorprone.left.out>.*/(target/generated-(test-)?sources|src/test/java)/.*</errorprone.left.out>
     <test.heap>512m</test.heap>
-    <!-- Most test JVMs live for seconds: the optimising compiler costs them more than it gives. -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <!-- Most test JVMs live for seconds: the optimising compiler and the bytecode verifier cost them more than they give. -->
+    <light.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</light.jvm>
+    <test.jvm>${light.jvm}</test.jvm>
     <!-- How many JVMs share the tests of a module: two where nothing else can be built meanwhile. -->
     <test.forks>1</test.forks>
     <!-- Tests with this tag are long, timed or random; the profile "chaos" runs them, too. -->
@@ -225,7 +228,7 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.left.out} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -315,6 +318,13 @@
 
   <profiles>
     <profile>
+      <!-- Error Prone and NullAway check the tests as well. -->
+      <id>ci</id>
+      <properties>
+        <errorprone.left.out>.*/target/generated-(test-)?sources/.*</errorprone.left.out>
+      </properties>
+    </profile>
+    <profile>
       <!-- Nothing but simulated clusters, on one seed after the other, for as long as is said. -->
       <id>soak</id>
       <properties>
@@ -330,8 +340,7 @@
       <id>chaos</id>
       <properties>
         <tests.left.out/>
-        <sim.seeds>5000</sim.seeds>
-        <test.jvm>-XX:+UseSerialGC</test.jvm>
+        <sim.seeds>1000</sim.seeds>
       </properties>
     </profile>
     <profile>

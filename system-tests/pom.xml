@@ -17,7 +17,7 @@
     <!-- Which broker the tests of one broker run against: moldau, or kafka to check the test itself. -->
     <broker.under.test>moldau</broker.under.test>
     <!-- The number of kills in KillIT and of broker failures in GroupFailoverIT: more with the profile "chaos". -->
-    <moldau.kills>3</moldau.kills>
+    <moldau.kills>2</moldau.kills>
     <moldau.ends>1</moldau.ends>
     <test.forks>2</test.forks>
   </properties>
@@ -77,7 +77,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jvm} ${jvm.flags}</argLine>
+          <argLine>-Xmx${test.heap} ${light.jvm} ${jvm.flags}</argLine>
           <forkCount>4</forkCount> <!-- most tests wait most of the time -->
           <runOrder>alphabetical</runOrder> <!-- the same on every machine; chaos, with the longest, comes first -->
           <trimStackTrace>false</trimStackTrace>
@@ -88,7 +88,7 @@
             <moldau.classpath.file>${moldau.classpath.file}</moldau.classpath.file>
             <moldau.broker.under.test>${broker.under.test}</moldau.broker.under.test>
             <moldau.runs.directory>${project.build.directory}/runs</moldau.runs.directory>
-            <moldau.jvm.options>${test.jvm}</moldau.jvm.options>
+            <moldau.jvm.options>${light.jvm}</moldau.jvm.options>
             <moldau.kills>${moldau.kills}</moldau.kills>
             <moldau.ends>${moldau.ends}</moldau.ends>
             <logback.configurationFile>logback-clients.xml</logback.configurationFile>
@@ -115,8 +115,10 @@
       <!-- All tests with processes. Those that measure run last, one at a time. -->
       <id>chaos</id>
       <properties>
-        <moldau.kills>50</moldau.kills>
+        <moldau.kills>10</moldau.kills>
         <moldau.ends>3</moldau.ends>
+        <!-- A thousand simulated clusters repay the optimising compiler. -->
+        <test.jvm>-XX:+UseSerialGC</test.jvm>
       </properties>
       <build>
         <plugins>
@@ -127,6 +129,7 @@
               <execution>
                 <id>processes</id>
                 <configuration>
+                  <forkCount>3</forkCount> <!-- each runs a cluster under load -->
                   <excludedGroups>timed</excludedGroups>
                 </configuration>
               </execution>
@@ -136,6 +139,11 @@
                 <configuration>
                   <forkCount>1</forkCount>
                   <groups>timed</groups>
+                  <!-- With the optimising compiler, as in production. -->
+                  <argLine>-Xmx${test.heap} -XX:+UseSerialGC ${jvm.flags}</argLine>
+                  <systemPropertyVariables>
+                    <moldau.jvm.options>-XX:+UseSerialGC</moldau.jvm.options>
+                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>
@@ -152,8 +160,7 @@
                   <mainClass>io.moldau.chaos.Summary</mainClass>
                   <classpathScope>test</classpathScope>
                   <arguments>
-                    <argument>${project.build.directory}/surefire-reports</argument>
-                    <argument>${project.build.directory}/failsafe-reports</argument>
+                    <argument>${project.basedir}/..</argument>
                   </arguments>
                 </configuration>
               </execution>

@@ -185,9 +185,9 @@ class ConsumerTest {
             consumer.assign(List.of(T0, T1));
             take(consumer, 5);
             Awaitility.await().atMost(LONG).untilAsserted(() -> {
-consumer.poll(Duration.ZERO);
-List<FetchRequest> fetches = new ArrayList<>();
-change(() -> fetches.addAll(cluster.fetches));
+                consumer.poll(Duration.ZERO);
+                List<FetchRequest> fetches = new ArrayList<>();
+                change(() -> fetches.addAll(cluster.fetches));
                 FetchRequest last = fetches.get(fetches.size() - 1);
                 assertThat(last.sessionEpoch()).isPositive();
                 assertThat(last.topics()).isEmpty();

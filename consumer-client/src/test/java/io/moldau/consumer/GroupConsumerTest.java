@@ -188,7 +188,9 @@ class GroupConsumerTest {
         fill(0, 5);
         try (Consumer<String, String> consumer = consumer()) {
             consumer.subscribe(List.of("t"), listener);
-            take(consumer, 5); assertThat(consumer.position(T1, LONG)).isZero(); assertThat(offsets()).isEmpty();
+            take(consumer, 5);
+            assertThat(consumer.position(T1, LONG)).isZero();
+            assertThat(offsets()).isEmpty();
             onLoop(() -> coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.REBALANCE_IN_PROGRESS));
             int again = pollUntil(consumer, () -> calls.size() == 3);
             assertThat(calls)
@@ -206,7 +208,8 @@ class GroupConsumerTest {
         try (Consumer<String, String> consumer = consumer("partition.assignment.strategy", "cooperative-sticky")) {
             consumer.subscribe(List.of("t"), listener);
             take(consumer, 5);
-            assertThat(consumer.position(T1, LONG)).isZero();consumer.pause(List.of(T0));
+            assertThat(consumer.position(T1, LONG)).isZero();
+            consumer.pause(List.of(T0));
             onLoop(() -> {
                 coordinator.given = List.of(T0);
                 coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.REBALANCE_IN_PROGRESS);
@@ -240,10 +243,14 @@ class GroupConsumerTest {
         try (Consumer<String, String> consumer =
                 consumer("max.poll.interval.ms", "200", "enable.auto.commit", "false")) {
             consumer.subscribe(List.of("t"), listener);
-            take(consumer, 5); awaitExpulsion(consumer);
+            take(consumer, 5);
+            awaitExpulsion(consumer);
             // On a busy machine the member may miss the interval more than once.
-pollUntil(consumer, () -> calls.size() >= 3); assertThat(calls.get(1)).isEqualTo("lost [t-0, t-1]");
-            pollUntil(consumer, () -> reason(() -> consumer.commitSync(Map.of(T0, OffsetAndMetadata.at(5)), LONG)) == null);
+            pollUntil(consumer, () -> calls.size() >= 3);
+            assertThat(calls.get(1)).isEqualTo("lost [t-0, t-1]");
+            pollUntil(
+                    consumer,
+                    () -> reason(() -> consumer.commitSync(Map.of(T0, OffsetAndMetadata.at(5)), LONG)) == null);
         }
     }
 

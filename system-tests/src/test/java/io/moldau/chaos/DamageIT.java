@@ -1,12 +1,12 @@
 package io.moldau.chaos;
 
-import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.moldau.chaos.history.Value;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.BrokerProcess;
 import io.moldau.process.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +50,7 @@ class DamageIT {
     private static final String NOT_FOR_KAFKA = "last batch: magic flipped";
 
     @RegisterExtension
-    static final BrokerFixture BROKER =
-            BrokerFixture.underTest(BrokerProcess::withQuickRestarts);
+    static final BrokerFixture BROKER = BrokerFixture.underTest(BrokerProcess::withQuickRestarts);
 
     @Test
     void theBrokerRecoversFilesThatACrashDamaged() throws Exception {

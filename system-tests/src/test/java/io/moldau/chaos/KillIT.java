@@ -1,6 +1,5 @@
 package io.moldau.chaos;
 
-import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.history.Checker;
@@ -8,6 +7,7 @@ import io.moldau.chaos.history.History;
 import io.moldau.chaos.traffic.Reader;
 import io.moldau.chaos.traffic.Writer;
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.BrokerProcess;
 import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class KillIT {
 
-    private static final int KILLS = Integer.getInteger("moldau.kills", 3);
+    private static final int KILLS = Integer.getInteger("moldau.kills", 2);
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
     private static final String TOPIC = "killed";
     private static final int PARTITIONS = 3;

@@ -2,11 +2,11 @@ package io.moldau.chaos;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -17,7 +17,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Prints a summary of a long test run from Maven's reports: the test classes and their durations, their measurements
+ * Prints a summary of a long test run from Maven's reports: the test classes and their durations, slowest first, their measurements
  * (the lines that begin with the name of the test class), and the failures, with the first line of the message and the
  * seed.
  */
@@ -25,6 +25,9 @@ public final class Summary {
 
     /** A test class without measurements that took less than this is only counted. */
     private static final double MIN_LISTED_S = 10;
+
+    /** As in protocol/compat/target/surefire-reports/TEST-Name.xml. */
+    private static final int REPORT_DEPTH = 5;
 
     private static final int MOST_LINES = 4;
     private static final int MOST_CHARACTERS = 160;
@@ -38,15 +41,16 @@ public final class Summary {
 
     private Summary() {}
 
-    /** Reads the reports in the directories that {@code args} name. */
-    public static void main(String[] args) {
-        List<Result> results = Arrays.stream(args)
-                .map(directory -> new File(directory).listFiles((where, name) -> name.matches("TEST-.*\\.xml")))
-                .filter(Objects::nonNull)
-                .flatMap(Arrays::stream)
-                .map(Summary::read)
-                .sorted(Comparator.comparingDouble(Result::seconds).reversed())
-                .toList();
+    /** Reads the reports of all modules below the directory that the argument names. */
+    public static void main(String[] args) throws IOException {
+        List<Result> results;
+        try (Stream<Path> files = Files.walk(Path.of(args[0]), REPORT_DEPTH)) {
+            results = files.map(Path::toFile)
+                    .filter(file -> file.getName().matches("TEST-.*\\.xml"))
+                    .map(Summary::read)
+                    .sorted(Comparator.comparingDouble(Result::seconds).reversed())
+                    .toList();
+        }
         StringBuilder page = new StringBuilder("\n");
         results.stream().filter(Result::isListed).forEach(result -> describe(result, page));
         long failed =

@@ -1,8 +1,8 @@
 package io.moldau.compat;
 
-import io.moldau.process.Limits;
 import static io.moldau.compat.AdminRequest.outcome;
 
+import io.moldau.process.Limits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,7 +42,7 @@ final class AdminRequests {
     private static final String FILLED = DifferentialIT.FILLED;
     private static final TopicPartition P0 = new TopicPartition(FILLED, 0);
     private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, FILLED);
-    
+
     private static final String RATE = "leader.replication.throttled.rate";
     private static final String DIRECTORIES_RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");

@@ -1,14 +1,13 @@
 package io.moldau.compat;
 
-import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;

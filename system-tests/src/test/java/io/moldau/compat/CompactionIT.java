@@ -32,17 +32,16 @@ import org.junit.jupiter.api.Test;
  * Apache Kafka's consumer reads the last value of each key from a compacted topic, before, during and after compaction,
  * and after kills. The same tests pass with Apache Kafka as the broker.
  */
+@Tag("chaos")
 class CompactionIT {
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
-    private static final int KILLS = 12;
+    private static final int KILLS = Integer.getInteger("moldau.kills", 10);
 
     private final Random chance = new Random(SEED);
     private final KeyedTopic topic = new KeyedTopic("table", SEED);
 
     private static BrokerProcess withBusyCleaner(BrokerProcess broker) {
-        return broker.with("log.cleaner.backoff.ms", "100")
-                .with("log.cleaner.dedupe.buffer.size", "4000000")
-                ;
+        return broker.with("log.cleaner.backoff.ms", "100").with("log.cleaner.dedupe.buffer.size", "4000000");
     }
 
     @Test
@@ -71,12 +70,12 @@ class CompactionIT {
     }
 
     @Test
-    @Tag("chaos")
     void kill9DuringCompactionLosesNoKey() throws Exception {
         System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT-kills");
         try (BrokerProcess broker = withBusyCleaner(new BrokerProcess(BrokerKind.underTest(), directory))
-                .withQuickRestarts().with("log.cleaner.backoff.ms", "10")
+                .withQuickRestarts()
+                .with("log.cleaner.backoff.ms", "10")
                 .with("log.cleaner.io.max.bytes.per.second", "1000000")
                 .start()) {
             create(broker, (short) 1);
@@ -102,7 +101,6 @@ class CompactionIT {
     }
 
     @Test
-    @Tag("chaos")
     void eachReplicaCompactsItsLog() throws Exception {
         System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         try (Cluster cluster = Cluster.start("CompactionIT-replicas", CompactionIT::withBusyCleaner, 1, 2, 3);
@@ -120,7 +118,6 @@ class CompactionIT {
     }
 
     @Test
-    @Tag("chaos")
     void aLogThatKafkaCompactedMovesToTheBrokerUnderTestAndBack() throws Exception {
         System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT-successor");

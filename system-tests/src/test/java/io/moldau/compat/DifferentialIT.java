@@ -1,7 +1,7 @@
 package io.moldau.compat;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
@@ -53,10 +53,10 @@ class DifferentialIT {
         return AdminRequests.all().stream()
                 .map(request -> DynamicTest.dynamicTest(request.name(), () -> {
                     String better = request.better();
-// Kafka does not get such a request, as it responds to some of them only after their timeout.
-assumeTrue(better == null || TESTED.broker().kind() == BrokerKind.MOLDAU);
-String expected = better == null ? request.answer(kafka) : better;
-assertThat(request.answer(tested)).isEqualTo(expected);
+                    // Kafka does not get such a request, as it responds to some of them only after their timeout.
+                    assumeTrue(better == null || TESTED.broker().kind() == BrokerKind.MOLDAU);
+                    String expected = better == null ? request.answer(kafka) : better;
+                    assertThat(request.answer(tested)).isEqualTo(expected);
                 }))
                 .onClose(kafka::close)
                 .onClose(tested::close);

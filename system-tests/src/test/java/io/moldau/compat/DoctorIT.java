@@ -1,6 +1,5 @@
 package io.moldau.compat;
 
-import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerProcess;
@@ -23,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 
 /** {@code moldau cluster health} and {@code moldau doctor} on a cluster that is healthy at first. */
@@ -48,8 +48,16 @@ class DoctorIT {
             create(admin, "single", 1, Map.of("leader.replication.throttled.replicas", "*"));
             create(admin, "strict", 2, Map.of("min.insync.replicas", "2"));
             new ZooKeeperView(cluster.zooKeeper()).createStrayPartition(new TopicPartition("orders", 0), 7);
-            create(admin, "late", 2, Map.of("unclean.leader.election.enable", "true", "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)));
-            
+            create(
+                    admin,
+                    "late",
+                    2,
+                    Map.of(
+                            "unclean.leader.election.enable",
+                            "true",
+                            "message.timestamp.after.max.ms",
+                            Long.toString(Long.MAX_VALUE)));
+
             set(admin, ConfigResource.Type.BROKER, "2", "num.io.threads", "4");
             produce(cluster, "late", Instant.now().plus(Duration.ofDays(2)));
             await(() -> assertThat(run(cluster, 1, "cluster", "health"))
@@ -107,11 +115,11 @@ class DoctorIT {
     }
 
     /** Brokers learn of a change one after the other, and the commands rightly report a broker that stalls. */
-private static void await(ThrowingRunnable report) {
-Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
-}
+    private static void await(ThrowingRunnable report) {
+        Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
+    }
 
-private static String run(Cluster cluster, int status, String... command) {
+    private static String run(Cluster cluster, int status, String... command) {
         return MoldauCommand.run(cluster.bootstrap(), status, command);
     }
 }

@@ -1,6 +1,5 @@
 package io.moldau.compat;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +22,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -72,8 +72,8 @@ class JmxIT {
             "request=UpdateMetadata Mean",
             "request=UpdateMetadata 99thPercentile",
             // A request waits in the queue for a moment only, in which the test may read the gauge.
-"RequestQueueSize Value",
-// The slowest request is often the first.
+            "RequestQueueSize Value",
+            // The slowest request is often the first.
             "request=Metadata 99thPercentile",
             // Each broker decides by itself when it flushes, and often reads from memory alone.
             "LogFlushRateAndTimeMs Count",
@@ -102,7 +102,9 @@ class JmxIT {
         moldauBroker = broker(BrokerKind.MOLDAU).with("moldau.http.port", Integer.toString(HTTP_PORT));
         kafka = JmxBeans.start(kafkaBroker, KAFKA_EXPORTER.jvmOption(kafkaBroker.directory()));
         moldau = JmxBeans.start(moldauBroker, MOLDAU_EXPORTER.jvmOption(moldauBroker.directory()));
-        awaitIdle(kafka);awaitIdle(moldau);ofKafka = new Dashboards(kafka);
+        awaitIdle(kafka);
+        awaitIdle(moldau);
+        ofKafka = new Dashboards(kafka);
         ofMoldau = new Dashboards(moldau);
         runSession(kafkaBroker.bootstrap(), kafka, ofKafka);
         runSession(moldauBroker.bootstrap(), moldau, ofMoldau);
@@ -116,14 +118,18 @@ class JmxIT {
     }
 
     /** Waits until the gauges show the end of the start, so that only the session moves them. */
-private static void awaitIdle(JmxBeans broker) {
-await().atMost(Limits.HANG).untilAsserted(() -> {
-assertThat(broker.read("kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value")).isEqualTo("1");
-assertThat(broker.read("kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0", "connection-count")).isIn("0", "0.0");
-});
-}
+    private static void awaitIdle(JmxBeans broker) {
+        await().atMost(Limits.HANG).untilAsserted(() -> {
+            assertThat(broker.read("kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value"))
+                    .isEqualTo("1");
+            assertThat(broker.read(
+                            "kafka.server:type=socket-server-metrics,listener=PLAINTEXT,networkProcessor=0",
+                            "connection-count"))
+                    .isIn("0", "0.0");
+        });
+    }
 
-private static BrokerProcess broker(BrokerKind kind) {
+    private static BrokerProcess broker(BrokerKind kind) {
         return new BrokerProcess(kind, RUN.resolve(kind.toString()))
                 .with("num.network.threads", "2")
                 // The timestamps of the records are old.
@@ -164,7 +170,9 @@ private static BrokerProcess broker(BrokerKind kind) {
                         "bootstrap.servers",
                         bootstrap,
                         "group.id",
-                        "readers", "heartbeat.interval.ms", 200,
+                        "readers",
+                        "heartbeat.interval.ms",
+                        200,
                         "auto.offset.reset",
                         "earliest",
                         "enable.auto.commit",
@@ -182,8 +190,11 @@ private static BrokerProcess broker(BrokerKind kind) {
             await().atMost(Limits.HANG).until(() -> {
                 consumer.poll(Duration.ofMillis(100));
                 watching.read();
-                return Stream.of("delayedOperation=Fetch", "NumIncrementalFetchSessions", "connection-count").allMatch(watching::moves)
-&& general(beans.names()).contains("kafka.network:type=RequestMetrics,name=RequestsPerSec,request=Heartbeat,version");
+                return Stream.of("delayedOperation=Fetch", "NumIncrementalFetchSessions", "connection-count")
+                                .allMatch(watching::moves)
+                        && general(beans.names())
+                                .contains(
+                                        "kafka.network:type=RequestMetrics,name=RequestsPerSec,request=Heartbeat,version");
             });
         }
     }
@@ -293,11 +304,11 @@ private static BrokerProcess broker(BrokerKind kind) {
 
     @Test
     void alertsAndDashboardReadMetricsThatExist() {
-// A scrape leaves the lag of groups out while its lookup takes long.
-await().atMost(Limits.HANG).untilAsserted(JmxIT::assertMonitoredMetricsExist);
-}
+        // A scrape leaves the lag of groups out while its lookup takes long.
+        await().atMost(Limits.HANG).untilAsserted(JmxIT::assertMonitoredMetricsExist);
+    }
 
-private static void assertMonitoredMetricsExist() throws IOException {
+    private static void assertMonitoredMetricsExist() throws IOException {
         Set<String> present = PrometheusText.scrape(HTTP_PORT).samples().keySet().stream()
                 .map(name -> name.replaceFirst("\\{.*", ""))
                 .collect(Collectors.toSet());

@@ -240,7 +240,7 @@ abstract class MoldauProducerSession {
             consumer.seekToBeginning(List.of(partition));
             int read = 0;
             long deadlineNs = System.nanoTime() + Limits.HANG.toNanos();
-while (read < count && System.nanoTime() < deadlineNs) {
+            while (read < count && System.nanoTime() < deadlineNs) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
                     checksum.add(record.timestamp(), record.key(), record.value(), record.headers());
                     read++;

@@ -67,7 +67,7 @@ class TakeOverIT {
         return new BrokerProcess(kind, directory.resolve(name))
                 .with("log.dirs", directory.resolve("shared").toString())
                 .with("zookeeper.session.timeout.ms", "15000") // a successor waits for the end of the session
-.with("zookeeper.connect", zooKeeper.connect());
+                .with("zookeeper.connect", zooKeeper.connect());
     }
 
     private static Map<String, List<String>> read(BrokerProcess broker, List<SampleTopic> topics) {

@@ -1,17 +1,16 @@
 package io.moldau.compat;
 
-import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.KafkaDumpLog;
+import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;

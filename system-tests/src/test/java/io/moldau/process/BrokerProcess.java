@@ -59,7 +59,7 @@ public final class BrokerProcess implements AutoCloseable {
         settings.put("transaction.state.log.num.partitions", "5");
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");
         // On a busy machine a broker sends no ping for seconds. Moldau notices a killed broker before its session ends.
-settings.put("zookeeper.session.timeout.ms", "45000");
+        settings.put("zookeeper.session.timeout.ms", "45000");
         // Otherwise as long as a session, which is short in many tests: too short for the start on a busy machine.
         settings.put("zookeeper.connection.timeout.ms", Integer.toString(Limits.HANG_MS));
     }
@@ -77,9 +77,11 @@ settings.put("zookeeper.session.timeout.ms", "45000");
     }
 
     /** Lets Kafka restart soon after a kill: unlike Moldau, it does not start while its former session lives. */
-public BrokerProcess withQuickRestarts() { return kind == BrokerKind.KAFKA ? with("zookeeper.session.timeout.ms", "1500") : this; }
+    public BrokerProcess withQuickRestarts() {
+        return kind == BrokerKind.KAFKA ? with("zookeeper.session.timeout.ms", "1500") : this;
+    }
 
-/** Replaces how long a start or a clean stop may take. */
+    /** Replaces how long a start or a clean stop may take. */
     public BrokerProcess withPatience(Duration limit) {
         patience = limit;
         return this;

@@ -110,7 +110,6 @@ public final class Cluster implements AutoCloseable {
                 bootstrap(),
                 "request.timeout.ms",
                 30_000, // then the client gives up on a paused broker
-
                 "default.api.timeout.ms",
                 Limits.HANG_MS,
                 "metadata.max.age.ms",

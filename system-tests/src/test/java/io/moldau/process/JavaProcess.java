@@ -20,8 +20,8 @@ public final class JavaProcess implements Program {
 
     private static final int ARCHIVE_SECONDS = 120;
 
-/** The exit status after SIGKILL. */
-private static final int KILLED = 137;
+    /** The exit status after SIGKILL. */
+    private static final int KILLED = 137;
 
     /**
      * The options of every child: most run for seconds only, in which the optimising compiler costs more time than it

@@ -1,17 +1,18 @@
 package io.moldau.broker.network;
 
-import org.jspecify.annotations.Nullable;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.system.SystemClock;
+import org.jspecify.annotations.Nullable;
 
 /** A clock that stands still until {@link #start}, and then runs a hundred times as fast as real time. Any thread. */
 final class FastClock implements Clock {
-private static final int FACTOR = 100;
+    private static final int FACTOR = 100;
 
-private volatile @Nullable Long startNanos;
+    private volatile @Nullable Long startNanos;
 
-void start() { startNanos = SystemClock.INSTANCE.nanos(); }
-
+    void start() {
+        startNanos = SystemClock.INSTANCE.nanos();
+    }
 
     @Override
     public long wallMs() {
@@ -21,6 +22,6 @@ void start() { startNanos = SystemClock.INSTANCE.nanos(); }
     @Override
     public long nanos() {
         Long start = startNanos;
-return start == null ? 0 : FACTOR * (SystemClock.INSTANCE.nanos() - start);
+        return start == null ? 0 : FACTOR * (SystemClock.INSTANCE.nanos() - start);
     }
 }

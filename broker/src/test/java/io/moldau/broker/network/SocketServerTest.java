@@ -35,7 +35,7 @@ class SocketServerTest {
 
     private final Queue<Request> received = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
-private final FastClock clock = new FastClock();
+    private final FastClock clock = new FastClock();
 
     private void keep(Request request) {
         received.add(request);
@@ -383,7 +383,8 @@ private final FastClock clock = new FastClock();
             stalled.header(LIST_GROUPS, 0, 1, largest)
                     .raw(new byte[largest - 11])
                     .flush();
-            await(() -> broker.server().requestMemoryBytes() >= largest); clock.start();
+            await(() -> broker.server().requestMemoryBytes() >= largest);
+            clock.start();
 
             assertThat(small.request(2, 0).flush().response())
                     .as("a small one gets past")
@@ -420,7 +421,8 @@ private final FastClock clock = new FastClock();
                 RawClient blocked = new RawClient(broker.port());
                 RawClient other = new RawClient(broker.port())) {
             blocked.request(1, 0).request(2, largest - 10).flush();
-            await(() -> broker.server().requestMemoryBytes() >= largest); clock.start();
+            await(() -> broker.server().requestMemoryBytes() >= largest);
+            clock.start();
 
             assertThat(other.request(fast, 100_000).flush().response()).isEqualTo(fast);
             assertThat(blocked.isClosedByBroker()).isTrue();
@@ -541,7 +543,8 @@ private final FastClock clock = new FastClock();
     void silenceClosesTheConnection() throws Exception {
         try (TestBroker broker = new TestBroker(this::answer, Map.of("connections.max.idle.ms", "300"), clock);
                 RawClient client = new RawClient(broker.port())) {
-            assertThat(client.request(1, 0).flush().response()).isEqualTo(1); clock.start();
+            assertThat(client.request(1, 0).flush().response()).isEqualTo(1);
+            clock.start();
             assertThat(client.isClosedByBroker()).isTrue();
         }
     }

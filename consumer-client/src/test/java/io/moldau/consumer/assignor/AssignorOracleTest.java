@@ -1,10 +1,10 @@
 package io.moldau.consumer.assignor;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.protocol.api.TopicPartition;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -227,10 +227,12 @@ class AssignorOracleTest {
                         null)));
         members.subList(0, 250).clear();
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-long startNanos = threads.getCurrentThreadCpuTime();
+        long startNanos = threads.getCurrentThreadCpuTime();
         Map<String, List<TopicPartition>> next =
                 Assignors.named("cooperative-sticky").assign(counts, members);
-        assertThat(threads.getCurrentThreadCpuTime() - startNanos).as("processor time").isLessThan(5_000_000_000L);
+        assertThat(threads.getCurrentThreadCpuTime() - startNanos)
+                .as("processor time")
+                .isLessThan(5_000_000_000L);
         assertThat(kept(given, next)).isEqualTo(4_000);
     }
 }

@@ -1,11 +1,10 @@
 package io.moldau.chaos.app;
 
-import io.moldau.process.Limits;
-import org.awaitility.Awaitility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.process.Ports;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.awaitility.Awaitility;
 
 /** A distributed Kafka Connect worker in a process of its own, with Kafka's file connectors. */
 final class ConnectWorker implements AutoCloseable {
@@ -88,7 +88,9 @@ final class ConnectWorker implements AutoCloseable {
                 .PUT(HttpRequest.BodyPublishers.ofString(config))
                 .build();
         // The worker responds with a conflict while its group rebalances, as it does after each new connector.
-var answer = Awaitility.await(name).atMost(Limits.HANG).until(() -> http.send(request, BodyHandlers.ofString()), response -> response.statusCode() != 409);
+        var answer = Awaitility.await(name)
+                .atMost(Limits.HANG)
+                .until(() -> http.send(request, BodyHandlers.ofString()), response -> response.statusCode() != 409);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
     }
 

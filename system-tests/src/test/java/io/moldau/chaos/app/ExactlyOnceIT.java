@@ -6,6 +6,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.Limits;
+import io.moldau.process.ZooKeeperView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,12 +34,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A word count on Kafka Streams that wants each line counted exactly once, while each broker in turn is killed or
- * stopped for {@code -Dmoldau.minutes}. A reader gets each word's counts without gaps and without repetition.
+ * stopped ({@code -Dmoldau.failures} times). A reader gets each word's counts without gaps and without repetition.
  */
 @Tag("chaos")
 class ExactlyOnceIT {
 
-    private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("moldau.minutes", 1));
+    private static final int FAILURES = Integer.getInteger("moldau.failures", 4);
     private static final int WORDS = 5;
     private static final int PARTITIONS = 2;
 
@@ -48,10 +50,13 @@ class ExactlyOnceIT {
             .mapToObj(partition -> new TopicPartition(WordCountApp.COUNTS, partition))
             .toList();
 
+    /** Between two lines, as the other processes need the processors, too. */
+    private static final long PAUSE_NS = 10_000_000;
+
     private volatile boolean finishing;
 
     private static void settings(BrokerProcess broker) {
-        broker.with("zookeeper.session.timeout.ms", "6000")
+        broker.with("zookeeper.session.timeout.ms", "15000")
                 .with("group.initial.rebalance.delay.ms", "500")
                 .with("offsets.topic.num.partitions", "3")
                 .with("offsets.topic.replication.factor", "3")
@@ -82,9 +87,7 @@ class ExactlyOnceIT {
                     var reader = reader(cluster.bootstrap())) {
                 await(app, "the application", app::isRunning);
                 CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(cluster.bootstrap()));
-                long endNs = System.nanoTime() + LENGTH.toNanos();
-                int failures = 0;
-                for (; System.nanoTime() < endNs; failures++) {
+                for (int failures = 0; failures < FAILURES; failures++) {
                     awaitProgress(app, reader);
                     BrokerProcess broker = cluster.broker(1 + failures % 3);
                     if (failures / 3 % 2 == 0) {
@@ -93,6 +96,14 @@ class ExactlyOnceIT {
                         broker.stop();
                     }
                     awaitProgress(app, reader);
+                    if (broker.kind() == BrokerKind.KAFKA) {
+                        // Kafka does not start while its former session lives.
+                        ZooKeeperView stored = new ZooKeeperView(cluster.zooKeeper());
+                        await(
+                                app,
+                                "the end of the session",
+                                () -> !stored.brokers().contains(3));
+                    }
                     broker.start();
                 }
                 finishing = true;
@@ -101,7 +112,7 @@ class ExactlyOnceIT {
                 assertThat(counts(reader)).isEqualTo(expected(lines));
                 System.out.printf(
                         "ExactlyOnceIT: Streams %s, third broker %s: %d lines counted once, %d brokers failed%n",
-                        version, third, lines, failures);
+                        version, third, lines, FAILURES);
             }
         }
     }
@@ -119,6 +130,7 @@ class ExactlyOnceIT {
             for (; !finishing; lines++) {
                 producer.send(new ProducerRecord<>(WordCountApp.LINES, "word-" + lines % WORDS))
                         .get();
+                LockSupport.parkNanos(PAUSE_NS);
             }
             return lines;
         } catch (Exception e) {

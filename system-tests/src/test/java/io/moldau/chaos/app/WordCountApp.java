@@ -43,7 +43,6 @@ final class WordCountApp implements AutoCloseable {
                 "state.dir=" + directory.resolve("streams"),
                 "replication.factor=3",
                 "commit.interval.ms=500",
-                
                 "auto.offset.reset=earliest",
                 "dsl.store.suppliers.class="
                         + "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers"));

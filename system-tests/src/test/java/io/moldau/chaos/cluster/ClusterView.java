@@ -146,7 +146,7 @@ final class ClusterView implements AutoCloseable {
         Awaitility.await(what)
                 .atMost(Limits.HANG)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(20))
+                .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(condition::holds);
     }

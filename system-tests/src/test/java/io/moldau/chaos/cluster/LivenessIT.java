@@ -50,7 +50,7 @@ class LivenessIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "2000");
+        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
     }
 
     private static void aBrokerWithAnIdInUseDoesNotStart(Cluster cluster, ClusterView view, TopicPartition partition) {
@@ -58,7 +58,7 @@ class LivenessIT {
                 new BrokerProcess(BrokerKind.underTest(), BrokerFixture.freshDirectory("Duplicate"))) {
             duplicate
                     .with("broker.id", "2")
-                    .with("zookeeper.session.timeout.ms", "2000")
+                    .with("zookeeper.session.timeout.ms", "6000")
                     .with("zookeeper.connect", cluster.zooKeeper().connect());
             JavaProcess process = duplicate.launch();
             assertThat(process.awaitExit(Limits.HANG)).as("exit code").isNotZero();

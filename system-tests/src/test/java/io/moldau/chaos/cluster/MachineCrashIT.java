@@ -95,7 +95,7 @@ class MachineCrashIT {
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "2000");
+        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
     }
 
     /**

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Two Moldau brokers and one Apache Kafka 3.9.2 broker form one cluster, with leaders and controllers of both kinds.
  */
+@Tag("chaos")
 class MixedClusterIT {
 
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
@@ -40,13 +41,13 @@ class MixedClusterIT {
         // On a busy machine Kafka sends no ping for seconds during its start, and exits when its session expires.
         cluster.add(BrokerKind.KAFKA, KAFKA, broker -> {
             settings(broker);
-            broker.with("zookeeper.session.timeout.ms", "30000");
+            broker.with("zookeeper.session.timeout.ms", "18000");
         });
         view = new ClusterView("MixedClusterIT", cluster);
     }
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "3000");
+        broker.with("auto.leader.rebalance.enable", "false").with("zookeeper.session.timeout.ms", "6000");
     }
 
     @AfterEach
@@ -67,15 +68,7 @@ class MixedClusterIT {
     }
 
     @Test
-    void aKafkaBrokerIsReplacedUnderLoad() throws Exception {
-        begin();
-        replaceKafka();
-        end();
-    }
-
-    @Test
-    @Tag("chaos")
-    void eachKindFailsLeadsAndControls() throws Exception {
+    void eachKindFailsLeadsAndControlsAndKafkaIsReplaced() throws Exception {
         begin();
         for (Set<Integer> kind : List.of(Set.of(1, 2), Set.of(KAFKA))) {
             electController(kind);

@@ -40,7 +40,7 @@ class NetworkPartitionIT {
 
     private static void settings(BrokerProcess broker) {
         broker.with("auto.leader.rebalance.enable", "false")
-                .with("zookeeper.session.timeout.ms", "3000")
+                .with("zookeeper.session.timeout.ms", "6000")
                 .with("replica.lag.time.max.ms", "4000");
     }
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * in-sync replica leaves its ISR meanwhile, and the tool removes all throttles at the end.
  */
 @Tag("chaos")
+@Tag("timed")
 class ThrottleIT {
 
     private static final int RECORD_BYTES = 10_000;

@@ -1,11 +1,11 @@
 package io.moldau.chaos.cluster;
 
-import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

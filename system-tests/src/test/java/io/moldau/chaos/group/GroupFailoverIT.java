@@ -75,9 +75,9 @@ class GroupFailoverIT {
             Map<String, Integer> shares = Map.of("one", 2, "two", 2, "three", 2);
             await(group, () -> assertThat(group.history().sizes()).isEqualTo(shares));
             // A member that keeps its share may report the last assignment later, but does so before it commits.
-write(producer);
-await(group, () -> assertThat(committed(admin)).isEqualTo(written));
-int rebalances = group.history().rebalances();
+            write(producer);
+            await(group, () -> assertThat(committed(admin)).isEqualTo(written));
+            int rebalances = group.history().rebalances();
 
             for (Consumer<BrokerProcess> end : ENDS) {
                 List<Future<RecordMetadata>> before = write(producer);
@@ -130,10 +130,12 @@ int rebalances = group.history().rebalances();
     }
 
     private static long committed(Admin admin) throws Exception {
-return admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().values().stream().mapToLong(offset -> offset.offset()).sum();
-}
+        return admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().values().stream()
+                .mapToLong(offset -> offset.offset())
+                .sum();
+    }
 
-private static int coordinator(Admin admin) throws Exception {
+    private static int coordinator(Admin admin) throws Exception {
         return Objects.requireNonNull(
                         admin.describeConsumerGroups(List.of(GROUP)).all().get().get(GROUP))
                 .coordinator()

@@ -1,10 +1,10 @@
 package io.moldau.chaos.input;
 
-import io.moldau.process.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class CorrectClient {
 
-    
     private static final long PAUSE_NS = 10_000_000;
 
     private final Thread thread = new Thread(this::run, "correct-client");
     private final String bootstrap;
-private final Duration maxDelay;
+    private final Duration maxDelay;
     private final TopicPartition partition;
     private volatile boolean ending;
     private volatile long confirmed;
     private volatile @Nullable Throwable failure;
 
-    private CorrectClient(String bootstrap, String topic, Duration maxDelay) {this.maxDelay = maxDelay;
+    private CorrectClient(String bootstrap, String topic, Duration maxDelay) {
+        this.maxDelay = maxDelay;
         this.bootstrap = bootstrap;
         this.partition = new TopicPartition(topic, 0);
     }
@@ -68,7 +68,9 @@ private final Duration maxDelay;
                 "all",
                 "linger.ms",
                 0,
-                "request.timeout.ms", Limits.HANG_MS, "retries",
+                "request.timeout.ms",
+                Limits.HANG_MS,
+                "retries",
                 0,
                 "enable.idempotence",
                 false);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -167,10 +166,7 @@ class FloodIT {
     void theBrokerClosesAConnectionWithAnUnfinishedFrameAfterTheIdleLimit() throws Exception {
         try (RawConnection connection = new RawConnection(BROKER.broker().port())) {
             connection.send(Frames.empty().int32(100).int16(3).unsized());
-            Awaitility.await("the broker closes")
-                    .atMost(Duration.ofSeconds(40))
-                    
-                    .until(() -> connection.read() == null);
+            Awaitility.await("the broker closes").atMost(Duration.ofSeconds(40)).until(() -> connection.read() == null);
         }
     }
 

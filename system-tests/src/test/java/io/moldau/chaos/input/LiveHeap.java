@@ -17,7 +17,8 @@ final class LiveHeap {
     static long bytes(long pid) throws IOException {
         Process jcmd = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        "-J-Dsun.tools.attach.attachTimeout=" + Limits.HANG_MS, Long.toString(pid),
+                        "-J-Dsun.tools.attach.attachTimeout=" + Limits.HANG_MS,
+                        Long.toString(pid),
                         "GC.class_histogram")
                 .redirectErrorStream(true)
                 .start();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Producers of both versions of the transactions' protocol write and read at random while brokers die: none sees an
- * anomaly. More kills with {@code -Dmoldau.kills=20}.
+ * anomaly. More kills with {@code -Dmoldau.failures=20}.
  */
 @Tag("chaos")
 class AnomaliesIT {
@@ -37,7 +37,7 @@ class AnomaliesIT {
     private static final String TOPIC = "random";
     private static final List<TopicPartition> ALL =
             IntStream.range(0, 3).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
-    private static final int KILLS = Integer.getInteger("moldau.kills", 6);
+    private static final int KILLS = Integer.getInteger("moldau.failures", 6);
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
 
     /** How many more transactions of each producer make a step. */

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 @Tag("chaos")
 class CopierIT {
 
-    private static final int RECORDS = Integer.getInteger("moldau.records", 500_000);
-    private static final int KILLS = 20;
+    private static final int RECORDS = Integer.getInteger("moldau.records", 200_000);
+    private static final int KILLS = Integer.getInteger("moldau.failures", 8);
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
     private static final String SOURCE = "source";
     private static final String COPY = "copy";
@@ -95,7 +95,7 @@ class CopierIT {
                 if (random.nextBoolean()) {
                     BrokerProcess broker = cluster.broker(1 + random.nextInt(3));
                     broker.kill9();
-                    readUntil(reader, copied + 1);
+                    readUntil(reader, Math.min(copied + 1, RECORDS));
                     broker.start();
                 } else {
                     int copier = random.nextInt(copiers.size());

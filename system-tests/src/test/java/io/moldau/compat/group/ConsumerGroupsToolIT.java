@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Apache's kafka-consumer-groups, in two versions, prints the same for the broker under test as for Apache Kafka 3.9.2:
  * for a group with members, for the same group without, for one that never had any, and for one that does not exist.
  */
+@Tag("chaos")
 class ConsumerGroupsToolIT {
 
     private static final String TOPIC = "orders";
@@ -147,7 +148,6 @@ class ConsumerGroupsToolIT {
     }
 
     @Test
-    @Tag("chaos")
     void theOutputOfTheNewestToolIsTheSame() throws Exception {
         compare("4.3.1");
     }

@@ -1,6 +1,5 @@
 package io.moldau.compat.group;
 
-import org.awaitility.core.ThrowingRunnable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerFixture;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.apache.kafka.common.serialization.VoidDeserializer;
 import org.apache.kafka.common.serialization.VoidSerializer;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -60,13 +60,17 @@ class GroupCommandsIT {
                         .isEqualTo("[{\"group\":\"billing\",\"state\":\"Stable\",\"protocol_type\":\"consumer\","
                                 + "\"coordinator\":1}]\n"));
                 long behindSeconds = (Instant.now().toEpochMilli() - (lastMs - 5 * STEP_MS)) / 1000;
-                await(() -> {String described = run(0, "group", "describe", "billing", "--format", "json");
-                assertThat(described)
-                        .contains("\"state\":\"Stable\",\"protocol_type\":\"consumer\",\"protocol\":\"range\"")
-                        .contains("\"instance\":\"till\"", "\"partitions\":[\"orders-0\",\"orders-1\"]")
-                        .contains("\"partition\":1,\"committed\":null,\"end\":10,\"lag\":null,\"lag_seconds\":null");
-                long seconds = Long.parseLong(described.replaceAll("(?s).*\"lag\":6,\"lag_seconds\":(\\d+),.*", "$1"));
-                assertThat(seconds).isBetween(behindSeconds, behindSeconds + Limits.HANG.toSeconds());});
+                await(() -> {
+                    String described = run(0, "group", "describe", "billing", "--format", "json");
+                    assertThat(described)
+                            .contains("\"state\":\"Stable\",\"protocol_type\":\"consumer\",\"protocol\":\"range\"")
+                            .contains("\"instance\":\"till\"", "\"partitions\":[\"orders-0\",\"orders-1\"]")
+                            .contains(
+                                    "\"partition\":1,\"committed\":null,\"end\":10,\"lag\":null,\"lag_seconds\":null");
+                    long seconds =
+                            Long.parseLong(described.replaceAll("(?s).*\"lag\":6,\"lag_seconds\":(\\d+),.*", "$1"));
+                    assertThat(seconds).isBetween(behindSeconds, behindSeconds + Limits.HANG.toSeconds());
+                });
                 assertThat(run(1, "group", "reset", "billing", "--to", "earliest"))
                         .isEqualTo("moldau: group billing has a member (Stable): stop its consumers first\n");
                 assertThat(run(1, "group", "delete", "billing"))
@@ -114,7 +118,10 @@ class GroupCommandsIT {
                 "group.id",
                 "billing",
                 "group.instance.id",
-                "till", "session.timeout.ms", Limits.HANG_MS, "enable.auto.commit",
+                "till",
+                "session.timeout.ms",
+                Limits.HANG_MS,
+                "enable.auto.commit",
                 "false");
         return new KafkaConsumer<>(settings, new VoidDeserializer(), new IntegerDeserializer());
     }
@@ -136,11 +143,11 @@ class GroupCommandsIT {
     }
 
     /** Commands that ask all brokers do without one that stalls for five seconds. */
-private static void await(ThrowingRunnable report) {
-Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
-}
+    private static void await(ThrowingRunnable report) {
+        Awaitility.await().atMost(Limits.HANG).untilAsserted(report);
+    }
 
-private static String run(int status, String... command) {
+    private static String run(int status, String... command) {
         return MoldauCommand.run(BROKER.bootstrap(), status, command);
     }
 }

@@ -32,7 +32,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class GroupMember implements Runnable, AutoCloseable, ConsumerRebalanceListener {
 
     private static final Duration POLL = Duration.ofMillis(100);
-    
 
     private final PrintStream out;
     private final KafkaConsumer<byte[], byte[]> consumer;

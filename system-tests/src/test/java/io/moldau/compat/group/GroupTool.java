@@ -43,7 +43,8 @@ final class GroupTool {
         for (String line : Files.readAllLines(Path.of(args[1]))) {
             System.out.println(); // the tool does not end the last line of a table
             System.out.println(PROMPT + line);
-            List<String> options = new ArrayList<>(List.of("--bootstrap-server", args[0], "--timeout", Integer.toString(Limits.HANG_MS)));
+            List<String> options = new ArrayList<>(
+                    List.of("--bootstrap-server", args[0], "--timeout", Integer.toString(Limits.HANG_MS)));
             options.addAll(Arrays.asList(line.split(" ", -1)));
             try {
                 tool.invoke(null, (Object) options.toArray(String[]::new));

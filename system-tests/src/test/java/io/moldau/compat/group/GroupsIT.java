@@ -52,7 +52,7 @@ class GroupsIT {
     void staticMembersAreRestartedOneByOne() throws Exception {
         List<String> versions = List.of("2.8.2", "3.9.2", "4.3.1");
         try (TrialGroup group = TrialGroup.start(BROKER, "static", RANGE)) {
-            
+
             RunningMember[] members = new RunningMember[versions.size()];
             for (int i = 0; i < members.length; i++) {
                 members[i] = group.joinAs("instance-" + i, versions.get(i));

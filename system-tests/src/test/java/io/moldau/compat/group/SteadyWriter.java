@@ -53,7 +53,7 @@ final class SteadyWriter implements AutoCloseable {
     /** Stops, and waits until all records are written. */
     void finish() throws InterruptedException, ExecutionException {
         timer.shutdown();
-        if (!timer.awaitTermination(Limits.HANG.toSeconds(),  TimeUnit.SECONDS)) {
+        if (!timer.awaitTermination(Limits.HANG.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("the writer does not stop");
         }
         producer.flush();

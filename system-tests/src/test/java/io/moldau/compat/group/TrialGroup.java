@@ -27,8 +27,8 @@ final class TrialGroup implements AutoCloseable {
     private static final int RECORDS_PER_SECOND = 500;
     private static final int SESSION_TIMEOUT_MS = 120_000;
 
-/** For a member that crashes, as the group waits so long for it. It joins again if its session ends earlier. */
-private static final int SHORT_SESSION_TIMEOUT_MS = 5_000;
+    /** For a member that crashes, as the group waits so long for it. It joins again if its session ends earlier. */
+    private static final int SHORT_SESSION_TIMEOUT_MS = 5_000;
 
     private final BrokerFixture broker;
     private final Admin admin;
@@ -36,7 +36,6 @@ private static final int SHORT_SESSION_TIMEOUT_MS = 5_000;
     private final String assignor;
     private final SteadyWriter writer;
     private final List<RunningMember> members = new ArrayList<>();
-    
 
     private TrialGroup(BrokerFixture broker, Admin admin, String name, String assignor) {
         this.broker = broker;
@@ -58,7 +57,6 @@ private static final int SHORT_SESSION_TIMEOUT_MS = 5_000;
                 .get();
         return new TrialGroup(broker, admin, name, assignor);
     }
-
 
     /** Starts a dynamic member. */
     RunningMember join(String version) {

@@ -64,10 +64,10 @@ record ToolOutput(List<String> lines, int exitCode) {
                         && !line.matches(OTHER_DEFAULTS))
                 .map(ToolOutput::normalised);
         Step step = Step.of(result.step());
-if (step.stopAt() != null) {
-lines = lines.distinct(); // the tool repeats its report until the stop reaches it
-}
-boolean isUnordered = UNORDERED.contains(step.tool());
+        if (step.stopAt() != null) {
+            lines = lines.distinct(); // the tool repeats its report until the stop reaches it
+        }
+        boolean isUnordered = UNORDERED.contains(step.tool());
         return new ToolOutput((isUnordered ? lines.sorted() : lines).toList(), result.exitCode());
     }
 

@@ -61,7 +61,10 @@ public final class ToolRun {
 
     /** Waits for the end of all steps. */
     public List<Result> results() {
-        assertThat(process.awaitExit(Limits.HANG)).as(process::tail).isZero();
+        // The longest script has two hundred steps.
+        assertThat(process.awaitExit(Limits.HANG.multipliedBy(3)))
+                .as(process::tail)
+                .isZero();
         assertThat(process.output()).as("a class path that lacks a library").doesNotContain("NoClassDefFoundError");
         List<Result> results = new ArrayList<>();
         String step = "";

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestDispatcher;
@@ -18,6 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,10 +67,13 @@ class AwaitMetadataTest {
     void aRequestWaitsForTheFirstMetadata() throws Exception {
         try (RawClient client = new RawClient(broker.port())) {
             // The loop is held until the update, so that the timeout cannot come first.
-CompletableFuture<Void> sent = new CompletableFuture<>();
-home.execute(() -> { sent.join(); updateMetadata(7); });
-sendRequest(client);
-sent.complete(null);
+            CompletableFuture<Void> sent = new CompletableFuture<>();
+            home.execute(() -> {
+                sent.join();
+                updateMetadata(7);
+            });
+            sendRequest(client);
+            sent.complete(null);
             assertThat(readResponse(client, 0).controllerId()).isEqualTo(7);
             sendRequest(client);
             assertThat(readResponse(client, 0).controllerId()).isEqualTo(7);
