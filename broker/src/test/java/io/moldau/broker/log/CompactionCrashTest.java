@@ -35,7 +35,8 @@ class CompactionCrashTest {
         private final MemoryDisk disk = new MemoryDisk("memory");
         private final Map<String, String> table = new TreeMap<>();
         private final int[] nextSequences = new int[2];
-        private LogFixture fixture = start();
+        private int boots;
+private LogFixture fixture = start();
         private Log log = fixture.log();
 
         private LogFixture start() {
@@ -47,7 +48,8 @@ class CompactionCrashTest {
                     .with("min.cleanable.dirty.ratio", 0.01)
                     .with("file.delete.delay.ms", 1_000)
                     .with("delete.retention.ms", DELETE_RETENTION_MS);
-            started.open();
+            started.bootId = "boot-" + boots;
+started.open();
             return started;
         }
 
@@ -82,6 +84,7 @@ class CompactionCrashTest {
             disk.heal();
             if (end == End.CRASH) {
                 disk.crash(new SplittableRandom(seed));
+boots++;
             } else {
                 disk.kill();
             }

@@ -89,11 +89,17 @@ public final class LogCleaning {
 
     public void start() {
         LOG.debug("{}: cleaning, dirty from {} to {}", context.partition(), part.startOffset(), part.endOffset());
-        long offsetsInPart = part.endOffset() - part.startOffset();
-        steps.run(() -> new KeyOffsets(offsetsInPart, limits.keyMemoryBytes(), limits.loadFactor()), keys -> {
+        steps.run(this::prepare, keys -> {
             var outcomes = new TransactionOutcomes();
             scan(keys, new KeyScan(keys, records, outcomes, part.startOffset()), outcomes, part.startOffset());
         });
+    }
+
+    /** Blocks. */
+    private KeyOffsets prepare() throws IOException {
+        // After a crash, offsets that are missing beyond the stored recovery point count as lost writes.
+        context.dir().recoveryPoints().writeIfChanged();
+        return new KeyOffsets(part.endOffset() - part.startOffset(), limits.keyMemoryBytes(), limits.loadFactor());
     }
 
     /** Runs the first pass, from the segment that holds {@code offset} on. */

@@ -25,6 +25,13 @@ public final class SegmentRecovery {
     /** The position of the last batch if offsets are missing before it, else -1. */
     private int gapPosition = -1;
 
+    private boolean foundGap;
+
+    /** Whether offsets were missing before any batch of the segment that {@link #recover} read last. */
+    public boolean foundGap() {
+        return foundGap;
+    }
+
     /** The cursor, which the same thread may use for other walks. */
     public BatchCursor cursor() {
         return cursor;
@@ -77,14 +84,16 @@ public final class SegmentRecovery {
         segment.transactions().markIncomplete();
         segment.start(cursor, 0, fileBytes);
         gapPosition = -1;
-        try {
+foundGap = false;
+try {
             while (cursor.next()) {
                 String reason = defect(segment, segment.endOffset(), endOffset);
                 if (reason != null) {
                     return reason;
                 }
                 gapPosition = cursor.batch().baseOffset() > segment.endOffset() ? (int) cursor.position() : -1;
-                segment.reserveIndexes(indexIntervalBytes);
+                foundGap |= gapPosition >= 0;
+segment.reserveIndexes(indexIntervalBytes);
                 segment.added(cursor.batch(), appendedMs, indexIntervalBytes);
                 visitor.accept(cursor.batch());
             }
