@@ -17,9 +17,9 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Prints a summary of a long test run from Maven's reports: the test classes and their durations, slowest first, their measurements
- * (the lines that begin with the name of the test class), and the failures, with the first line of the message and the
- * seed.
+ * Prints a summary of a long test run from Maven's reports: the test classes and their durations, slowest first, their
+ * measurements (the lines that begin with the name of the test class), and the failures, with the first line of the
+ * message and the seed.
  */
 public final class Summary {
 

@@ -5,7 +5,7 @@ import io.moldau.process.BrokerKind;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Moldau's producer and consumer with Apache Kafka. They are in one class, so that one JVM starts one broker for both. */
+/** Moldau's producer and consumer with Apache Kafka. In one class, they share a JVM and its broker. */
 class MoldauClientsOnKafkaIT {
 
     @RegisterExtension

@@ -159,14 +159,15 @@ public final class LogLoader {
     }
 
     /** Recovers the segments that reach beyond the recovery point, and checks the indexes of the others. */
-    private void check(LogContext context, TopicConfig config, SegmentList segments, LeaderEpochs epochs, LastShutdown lastRun) throws IOException {
-boolean clean = lastRun == LastShutdown.CLEAN;
-long cleanedOffset = context.dir().cleanerOffsets().get(context.partition(), 0);
+    private void check(
+            LogContext context, TopicConfig config, SegmentList segments, LeaderEpochs epochs, LastShutdown lastRun)
+            throws IOException {
+        boolean clean = lastRun == LastShutdown.CLEAN;
+        long cleanedOffset = context.dir().cleanerOffsets().get(context.partition(), 0);
         long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
         // A topic may have been compacted before its policy changed.
-        boolean mayHaveGaps =
-                config.compaction().enabled() || cleanedOffset > 0;
-boolean foundGap = false;
+        boolean mayHaveGaps = config.compaction().enabled() || cleanedOffset > 0;
+        boolean foundGap = false;
         int recovered = 0;
         for (int i = 0; i < segments.size(); i++) {
             Segment segment = segments.get(i);
@@ -179,11 +180,15 @@ boolean foundGap = false;
                         config.segments().indexIntervalBytes(),
                         batch -> epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset()));
                 recovered++;
-// Gaps show that the log is compacted here, also where a checkpoint is missing or the leader did it.
-foundGap |= recovery.foundGap();
-if (cut == null && lastRun == LastShutdown.CRASHED && !foundGap && next != null && next.baseOffset() > cleanedOffset) {
-cut = lostTail(segment, next);
-}
+                // Gaps show that the log is compacted here, also where a checkpoint is missing or the leader did it.
+                foundGap |= recovery.foundGap();
+                if (cut == null
+                        && lastRun == LastShutdown.CRASHED
+                        && !foundGap
+                        && next != null
+                        && next.baseOffset() > cleanedOffset) {
+                    cut = lostTail(segment, next);
+                }
                 if (cut != null) {
                     LOG.warn("{} in {}: {}", context.partition(), context.dir(), cut);
                     if (next != null || !cut.tornWrite()) {
@@ -211,14 +216,16 @@ cut = lostTail(segment, next);
         }
     }
 
-    /** A crash can take whole batches from the end of a segment and leave the next segment; null if none are missing. */
-private static @Nullable CorruptTail lostTail(Segment segment, Segment next) {
-if (segment.endOffset() == next.baseOffset()) { return null; }
-String reason = "the records up to offset " + next.baseOffset() + " are missing";
-return new CorruptTail(segment.logPath(), segment.sizeInBytes(), 0, segment.endOffset(), reason, false);
-}
+    /** A crash can take the last batches of a segment and leave the next segment; null if none are missing. */
+    private static @Nullable CorruptTail lostTail(Segment segment, Segment next) {
+        if (segment.endOffset() == next.baseOffset()) {
+            return null;
+        }
+        String reason = "the records up to offset " + next.baseOffset() + " are missing";
+        return new CorruptTail(segment.logPath(), segment.sizeInBytes(), 0, segment.endOffset(), reason, false);
+    }
 
-private void rebuildIndexes(Segment segment) throws IOException {
+    private void rebuildIndexes(Segment segment) throws IOException {
         try {
             segment.rebuildIndexes(recovery.cursor(), "they are missing or do not fit the segment");
         } catch (CorruptSegmentException e) {

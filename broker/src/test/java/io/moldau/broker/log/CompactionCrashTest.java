@@ -36,7 +36,7 @@ class CompactionCrashTest {
         private final Map<String, String> table = new TreeMap<>();
         private final int[] nextSequences = new int[2];
         private int boots;
-private LogFixture fixture = start();
+        private LogFixture fixture = start();
         private Log log = fixture.log();
 
         private LogFixture start() {
@@ -49,7 +49,7 @@ private LogFixture fixture = start();
                     .with("file.delete.delay.ms", 1_000)
                     .with("delete.retention.ms", DELETE_RETENTION_MS);
             started.bootId = "boot-" + boots;
-started.open();
+            started.open();
             return started;
         }
 
@@ -84,7 +84,7 @@ started.open();
             disk.heal();
             if (end == End.CRASH) {
                 disk.crash(new SplittableRandom(seed));
-boots++;
+                boots++;
             } else {
                 disk.kill();
             }

@@ -141,23 +141,23 @@ class DamageTest {
     }
 
     /** With a hole in its log, a follower would fetch from the end and join the ISR without the missing records. */
-@Test
-void aCrashThatShortensAnEarlierSegmentLeavesNoHole() throws IOException {
-MemoryDisk disk = logDirectory(false);
-disk.delete("recovery-point-offset-checkpoint");
-List<String> logs = files(disk, ".log");
-int batches = (int) baseOf(logs.get(1)) / 2;
-int batchBytes = disk.bytes(logs.get(0)).length / batches;
-for (int kept = 0; kept < batches; kept++) {
-int length = kept * batchBytes;
-var fixture = fixture(copyWith(disk, logs.get(0), bytes -> Arrays.copyOf(bytes, length)));
-fixture.bootId = "boot-2";
-fixture.open();
-assertThat(fixture.log().endOffset()).isEqualTo(2L * kept);
-}
-}
+    @Test
+    void aCrashThatShortensAnEarlierSegmentLeavesNoHole() throws IOException {
+        MemoryDisk disk = logDirectory(false);
+        disk.delete("recovery-point-offset-checkpoint");
+        List<String> logs = files(disk, ".log");
+        int batches = (int) baseOf(logs.get(1)) / 2;
+        int batchBytes = disk.bytes(logs.get(0)).length / batches;
+        for (int kept = 0; kept < batches; kept++) {
+            int length = kept * batchBytes;
+            var fixture = fixture(copyWith(disk, logs.get(0), bytes -> Arrays.copyOf(bytes, length)));
+            fixture.bootId = "boot-2";
+            fixture.open();
+            assertThat(fixture.log().endOffset()).isEqualTo(2L * kept);
+        }
+    }
 
-/** A write that a kill interrupted was never acknowledged. */
+    /** A write that a kill interrupted was never acknowledged. */
     @Test
     void aTornWriteIsNoLoss() throws IOException {
         MemoryDisk disk = logDirectory(false);

@@ -84,8 +84,8 @@ public final class SegmentRecovery {
         segment.transactions().markIncomplete();
         segment.start(cursor, 0, fileBytes);
         gapPosition = -1;
-foundGap = false;
-try {
+        foundGap = false;
+        try {
             while (cursor.next()) {
                 String reason = defect(segment, segment.endOffset(), endOffset);
                 if (reason != null) {
@@ -93,7 +93,7 @@ try {
                 }
                 gapPosition = cursor.batch().baseOffset() > segment.endOffset() ? (int) cursor.position() : -1;
                 foundGap |= gapPosition >= 0;
-segment.reserveIndexes(indexIntervalBytes);
+                segment.reserveIndexes(indexIntervalBytes);
                 segment.added(cursor.batch(), appendedMs, indexIntervalBytes);
                 visitor.accept(cursor.batch());
             }

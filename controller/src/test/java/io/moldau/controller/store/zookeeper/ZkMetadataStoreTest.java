@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.test.KillSession;
+import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -106,11 +107,19 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
     protected void expireSession() {
         long before = store.sessionId();
         try {
-            KillSession.kill(store.client().getZookeeperClient().getZooKeeper());
+            ZooKeeper client = store.client().getZookeeperClient().getZooKeeper();
+            byte[] password = client.getSessionPasswd();
+            KillSession.kill(client);
+            await(() -> store.sessionId() != before);
+            // That ends the session in the client only. The server ends it when another client closes it.
+            ZooKeeper successor =
+                    new ZooKeeper(server.address().servers(), SESSION_TIMEOUT_MS, event -> {}, before, password);
+            await(() ->
+                    successor.getState().isConnected() || !successor.getState().isAlive());
+            successor.close();
         } catch (Exception e) {
             throw new AssertionError(e);
         }
-        await(() -> store.sessionId() != before);
     }
 
     @Override
