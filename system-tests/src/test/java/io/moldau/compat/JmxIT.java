@@ -102,7 +102,6 @@ class JmxIT {
         moldauBroker = broker(BrokerKind.MOLDAU).with("moldau.http.port", Integer.toString(HTTP_PORT));
         kafka = JmxBeans.start(kafkaBroker, KAFKA_EXPORTER.jvmOption(kafkaBroker.directory()));
         moldau = JmxBeans.start(moldauBroker, MOLDAU_EXPORTER.jvmOption(moldauBroker.directory()));
-        awaitIdle(kafka);
         awaitIdle(moldau);
         ofKafka = new Dashboards(kafka);
         ofMoldau = new Dashboards(moldau);
@@ -117,7 +116,7 @@ class JmxIT {
                                 "kafka.log:type=Log,name=Size,topic=orders,partition=0")));
     }
 
-    /** Waits until the gauges show the end of the start, so that only the session moves them. */
+    /** Moldau's gauges are up to a second old: waits until they show the end of the start. */
     private static void awaitIdle(JmxBeans broker) {
         await().atMost(Limits.HANG).untilAsserted(() -> {
             assertThat(broker.read("kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value"))
