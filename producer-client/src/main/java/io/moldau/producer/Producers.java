@@ -62,6 +62,7 @@ public final class Producers {
                 runtime.loop(),
                 runtime.random(),
                 backoff::delayMs);
+        metrics.of("metrics").recent("produce-throttle-time", client.calls().throttleTimesMs(), 1);
         return new Producer<>(
                 config, keySerializer, valueSerializer, runtime.clock(), runtime.loop(), budget, sender, () -> {
                     metrics.close();

@@ -53,8 +53,8 @@ class ClientMetricsIT {
             "CommitId|commit-id",
             // the thread that selects sockets
             "select-.*|io-.*|iotime-total|poll-idle-ratio-avg",
-            // logins, quotas and transactions, which they do not have
-            ".*authentication.*|.*throttle-time-.*|txn-.*",
+            // logins and transactions, which they do not have
+            ".*authentication.*|txn-.*",
             // how long calls of the user's took
             ".*-time-ns-total|bufferpool-wait-(time-total|ratio)",
             // listeners, and single steps of a rebalance

@@ -81,6 +81,7 @@ public final class ConsumerMetrics {
                 .recent("time-between-poll", betweenPollsMs, 1)
                 .value("last-poll-seconds-ago", () -> polledNs == 0 ? -1.0 : (clock.nanos() - polledNs) / 1e9);
         Attributes fetches = total.describe(metrics.of("fetch-manager-metrics"))
+                .recent("fetch-throttle-time", calls.throttleTimesMs(), 1)
                 .value("records-lag-max", () -> furthest(this::lag))
                 .value("records-lead-min", () -> -furthest(progress -> -lead(progress)));
         describe(fetches, "fetch", "fetch-latency", ApiKey.FETCH);

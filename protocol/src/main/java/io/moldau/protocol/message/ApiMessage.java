@@ -11,4 +11,14 @@ public interface ApiMessage extends Message {
 
     /** Passes on every error code in the message, NONE included: of the whole, and of each part that has its own. */
     default void errorCodes(IntConsumer each) {}
+
+    /** How long the broker mutes the connection after this response (KIP-219); 0 if the message has no such field. */
+    default int throttleTimeMs() {
+        return 0;
+    }
+
+    /** This response with another {@link #throttleTimeMs}; the message itself if it has no such field. */
+    default ApiMessage withThrottleTimeMs(int delayMs) {
+        return this;
+    }
 }

@@ -40,6 +40,22 @@ public final class Attributes {
         return rate(name + "-total", name + "-rate", count);
     }
 
+    /** Adds the recent rate per second of a count that may have begun earlier, multiplied with {@code scale}. */
+    public Attributes perSecond(String name, LongSupplier count, double scale) {
+        long before = count.getAsLong();
+        Window window = new Window(clock, () -> new long[] {count.getAsLong() - before});
+        return value(name, () -> rate(window.added()) * scale);
+    }
+
+    /** Adds the recent growth of a sum divided by that of a count, NaN if the count has not grown. */
+    public Attributes quotient(String name, LongSupplier sum, LongSupplier count) {
+        Window window = new Window(clock, () -> new long[] {sum.getAsLong(), count.getAsLong()});
+        return value(name, () -> {
+            long[] added = window.added().counts();
+            return added[1] == 0 ? Double.NaN : (double) added[0] / added[1];
+        });
+    }
+
     private static double rate(Window.Added added) {
         return added.seconds() <= 0 ? 0 : added.counts()[0] / added.seconds();
     }

@@ -15,4 +15,12 @@ public interface Acceptor {
      */
     @Nullable
     ConnectionHandler accept(InetSocketAddress peer, Loop loop);
+
+    /**
+     * Decides about a socket before it has a loop or costs a TLS handshake, and before {@link #accept}. Called on the
+     * thread that accepts sockets; transports without sockets do not call it.
+     */
+    default Admission admit(InetSocketAddress peer) {
+        return Admission.AT_ONCE;
+    }
 }

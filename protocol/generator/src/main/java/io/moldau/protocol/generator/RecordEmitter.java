@@ -63,6 +63,7 @@ final class RecordEmitter {
         codecs(root);
         if (api != null) {
             new ErrorCodesEmitter(out, message).emit(root);
+            withThrottleTime(root);
         }
         new EqualityEmitter(out).emit(root);
         new BuilderEmitter(out).emit(root);
@@ -242,6 +243,15 @@ final class RecordEmitter {
             out.blank();
             out.line("@Override").line("public ApiKey apiKey() {");
             out.line("return ApiKey.$;", api.constant()).line("}");
+        }
+    }
+
+    private void withThrottleTime(Struct root) {
+        List<String> names = root.fields().stream().map(Field::name).toList();
+        if (names.contains("throttleTimeMs")) {
+            out.blank();
+            out.line("@Override").line("public $ withThrottleTimeMs(int throttleTimeMs) {", root.name());
+            out.line("return new $($);", root.name(), String.join(", ", names)).line("}");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.protocol.transport.client;
 
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
@@ -26,6 +27,7 @@ public final class CallMetrics {
     private final Counters<Count> counts;
     private final Distribution requestBytes = new Distribution();
     private final Distribution latencies = new Distribution();
+    private final Distribution throttleTimesMs = new Distribution();
     private final ConcurrentMap<ApiKey, Distribution> apis = new ConcurrentHashMap<>();
 
     /** Of all connections. */
@@ -57,19 +59,25 @@ public final class CallMetrics {
         }
     }
 
-    void responded(ApiKey api, int bytes, long latencyNs) {
+    void responded(ApiMessage response, int bytes, long latencyNs) {
         counts.increment(Count.RESPONSES);
         counts.add(Count.BYTES_IN, bytes);
         latencies.record(latencyNs / 1_000);
         if (total != null) {
             total.latencies.record(latencyNs / 1_000);
-            total.latencies(api).record(latencyNs / 1_000);
+            total.latencies(response.apiKey()).record(latencyNs / 1_000);
+            total.throttleTimesMs.record(Math.max(0, response.throttleTimeMs()));
         }
     }
 
     /** How long the brokers took to answer requests of one API, in microseconds; only of all connections together. */
     public Distribution latencies(ApiKey api) {
         return apis.computeIfAbsent(api, any -> new Distribution());
+    }
+
+    /** The delays that responses named; only of all connections together. */
+    public Distribution throttleTimesMs() {
+        return throttleTimesMs;
     }
 
     /** Adds what Kafka's clients show of a broker. */

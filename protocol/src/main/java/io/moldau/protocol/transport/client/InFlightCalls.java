@@ -25,6 +25,9 @@ final class InFlightCalls {
     private Loop.@Nullable Timer timer;
     private long timerDueMs;
 
+    /** Until when the broker has muted the connection. */
+    private long throttledUntilMs = Long.MIN_VALUE;
+
     /** @param onLate runs when the deadline of a call has passed */
     InFlightCalls(Clock clock, Loop loop, Runnable onLate) {
         this.clock = clock;
@@ -53,9 +56,20 @@ final class InFlightCalls {
         return calls.remove();
     }
 
+    /** The broker begins no request for {@code delayMs}, so the timeouts of all calls count from then on (KIP-219). */
+    void onThrottled(int delayMs) {
+        if (delayMs > 0) {
+            throttledUntilMs = Math.max(throttledUntilMs, clock.monotonicMs() + delayMs);
+        }
+    }
+
+    private long deadlineMs(InFlight call) {
+        return Math.max(call.deadlineMs(), throttledUntilMs + call.call().timeoutMs());
+    }
+
     /** Whether the call's deadline has passed. */
     boolean isLate(InFlight call) {
-        return call.deadlineMs() <= clock.monotonicMs();
+        return deadlineMs(call) <= clock.monotonicMs();
     }
 
     /** Removes every call and stops the timer. */
@@ -85,7 +99,7 @@ final class InFlightCalls {
         timer = null;
         long earliestMs = Long.MAX_VALUE;
         for (InFlight call : calls) {
-            earliestMs = Math.min(earliestMs, call.deadlineMs());
+            earliestMs = Math.min(earliestMs, deadlineMs(call));
         }
         if (earliestMs <= clock.monotonicMs()) {
             onLate.run();

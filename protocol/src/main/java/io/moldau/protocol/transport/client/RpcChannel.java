@@ -299,7 +299,8 @@ public final class RpcChannel {
                     api == ApiKey.API_VERSIONS ? Negotiation.responseVersion(frame, next.version()) : next.version();
             ApiMessage response = Messages.readResponse(api, in, version);
             inFlight.remove();
-            metrics.responded(api, bytes, clock.nanos() - next.sentNs());
+            inFlight.onThrottled(response.throttleTimeMs());
+            metrics.responded(response, bytes, clock.nanos() - next.sentNs());
             ContainedLoop.contain(() -> next.call().answer(response, version), failure -> refuse(next.call(), failure));
         }
 

@@ -57,6 +57,7 @@ public final class NettyTransport implements Transport {
                 .channel(group.serverSocketClass())
                 .option(ChannelOption.SO_BACKLOG, backlog)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .handler(new AcceptThrottle(acceptor, group.loops().get(0)))
                 .childHandler(new Accepted(options, acceptor));
         ChannelFuture bound = bootstrap
                 .bind(host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port))

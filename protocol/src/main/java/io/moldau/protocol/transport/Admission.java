@@ -1,0 +1,13 @@
+package io.moldau.protocol.transport;
+
+/**
+ * What the limits on the rate of connections decide about a new one.
+ *
+ * @param delayMs if the connection is admitted, how long its listener accepts no further one; otherwise how long the
+ *     connection stays open, unread
+ */
+public record Admission(boolean isAdmitted, int delayMs) {
+
+    /** No limit is exceeded. */
+    public static final Admission AT_ONCE = new Admission(true, 0);
+}
