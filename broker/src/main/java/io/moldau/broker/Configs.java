@@ -34,6 +34,7 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
 
     /** Applies the current settings, and each later change, to replicas, logs, quotas and connections. */
     void applyTo(Replicas replicas, LogStore logs, ReplicationQuotas quotas, SocketServer server) {
+        stored.listen(server.quotas());
         broker.listen(config -> {
             quotas.limitTo(config.throttle());
             logs.configure(config.storage().cleaner());

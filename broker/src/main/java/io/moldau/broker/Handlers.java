@@ -46,6 +46,7 @@ import io.moldau.broker.api.group.OffsetFetchHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.produce.ProduceHandler;
+import io.moldau.broker.api.security.AlterClientQuotasHandler;
 import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
 import io.moldau.broker.api.security.CreateAclsHandler;
 import io.moldau.broker.api.security.DeleteAclsHandler;
@@ -128,6 +129,7 @@ record Handlers(
                 new DescribeBrokerHandler(brokerId, ports.clock()),
                 awaitingMetadata(
                         new DescribeConfigsHandler(configs.broker(), brokerId, configs.topics(), metadata, loggers)),
+                new AlterClientQuotasHandler(changes),
                 awaitingMetadata(new AlterConfigsHandler(changes)),
                 awaitingMetadata(new IncrementalAlterConfigsHandler(changes, loggers)));
     }

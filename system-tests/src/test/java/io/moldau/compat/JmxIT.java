@@ -59,7 +59,6 @@ class JmxIT {
                             + "|txn-marker-channel)-metrics.*",
                     "Kafka's clients inside of the broker"),
             Map.entry(".*type=kafka-metrics-count", "counts the MBeans of a library"),
-            Map.entry(".*type=socket-server-metrics(,listener=PLAINTEXT)?", "limits on the rate of new connections"),
             Map.entry(".*type=socket-server-metrics,clientSoftwareName=.*", "the versions of clients are not counted"),
             Map.entry("kafka.utils:type=Throttler.*", "the pace of the cleaner"),
             Map.entry(

@@ -104,10 +104,13 @@ final class PartitionCalls<I, O> {
         if (deniedTopics.contains(call.partition().topic())) {
             return failure.apply(call.input(), new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         }
+        long started = request.quotas().startWork();
         try {
             return work.apply(shard.require(call.partition()), call.input());
         } catch (RuntimeException e) {
             return failure.apply(call.input(), request.errorOf(e));
+        } finally {
+            request.quotas().endWork(started);
         }
     }
 }

@@ -132,6 +132,11 @@ public final class RequestDispatcher implements RequestHandler {
                     + " elements");
             return;
         }
+        if (request.quotas().mayBeExempt()
+                && BrokerRequests.includes(message, request.header().apiVersion())
+                && request.access().hasClusterAction()) {
+            request.quotas().exempt();
+        }
         if (!handler.keepsFrame()) {
             request.releaseFrame();
         }

@@ -17,6 +17,7 @@ public final class BrokerMetrics {
     private final ReplicaMetrics replicas;
     private final FollowerMetrics followers;
     private final ApiMetrics apis;
+    private final QuotaMetrics quotas;
     private final ClusterMetrics cluster;
 
     public BrokerMetrics(MetricSources sources) {
@@ -25,6 +26,8 @@ public final class BrokerMetrics {
         this.replicas = new ReplicaMetrics(sources.partitions(), sources.snapshot(), table);
         this.followers = new FollowerMetrics(sources, table);
         this.apis = new ApiMetrics(sources.server().metrics(), table);
+        this.quotas =
+                new QuotaMetrics(sources.server().quotas(), sources.server().rates(), table);
         this.cluster = new ClusterMetrics(sources, table);
         NetworkMetrics.register(sources, table);
         ServerMetrics.register(sources, table);
@@ -44,6 +47,7 @@ public final class BrokerMetrics {
         replicas.update();
         followers.update();
         apis.update();
+        quotas.update();
         cluster.update();
         table.tick();
     }

@@ -33,11 +33,6 @@ final class NetworkMetrics {
                 new MetricGroup(table, "kafka.server", "KafkaRequestHandlerPool").name("RequestHandlerAvgIdlePercent"),
                 idle::idleNs);
         noQueues(new MetricGroup(table, "kafka.network", "RequestChannel"), loops.size());
-        MetricGroup acceptors = new MetricGroup(table, "kafka.network", "Acceptor");
-        server.metrics().stream()
-                .map(ListenerMetrics::listener)
-                .distinct()
-                .forEach(listener -> acceptors.meter("AcceptorBlockedPercent", () -> 0, "listener", listener));
         MetricGroup connections = new MetricGroup(table, "kafka.server", "socket-server-metrics");
         server.metrics()
                 .forEach(each -> connections.attributes(

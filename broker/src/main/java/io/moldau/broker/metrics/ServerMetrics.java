@@ -94,14 +94,6 @@ final class ServerMetrics {
                 .attributes(new Attributes(table.clock())
                         .value("version", () -> ClientSoftware.VERSION)
                         .value("start-time-ms", () -> startMs));
-        // Clients are not throttled.
-        for (String quota : List.of("Produce", "Fetch", "ControllerMutation")) {
-            server(quota).attributes(new Attributes(table.clock()).value("queue-size", () -> 0.0));
-        }
-        server("Request")
-                .attributes(new Attributes(table.clock())
-                        .value("queue-size", () -> 0.0)
-                        .value("exempt-request-time", () -> 0.0));
     }
 
     private void parkedRequests() {

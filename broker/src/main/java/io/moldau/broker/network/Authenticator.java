@@ -120,6 +120,10 @@ final class Authenticator implements RequestHandler {
         return Objects.requireNonNullElse(identity, Identity.ANONYMOUS);
     }
 
+    boolean isAuthenticated() {
+        return identity != null;
+    }
+
     SecurityProtocol protocol() {
         return listener.security().protocol();
     }

@@ -1,13 +1,14 @@
 package io.moldau.broker.network;
 
 import io.moldau.broker.network.DeprecatedRequests.Software;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
-import io.moldau.protocol.transport.Frames;
 import io.moldau.protocol.wire.InvalidFrameException;
 import io.moldau.protocol.wire.WireReader;
 import io.netty.buffer.ByteBuf;
@@ -24,10 +25,10 @@ import org.slf4j.LoggerFactory;
  * One client's connection: passes its requests on in their {@link RequestOrder order} and sends the responses in the
  * same order, whichever is completed first. On the connection's loop only.
  *
- * <p>Reading pauses while a request waits for its turn, while {@link #MAX_UNANSWERED} requests lack a response that the
- * kernel has taken, and while the client does not read its responses. The connection ends after {@code maxIdleMs}
- * without a complete request or a completely sent response, so neither a trickled frame nor an unread response keeps it
- * open.
+ * <p>Reading pauses while a quota is exceeded, while a request waits for its turn, while {@link #MAX_UNANSWERED}
+ * requests lack a response that the kernel has taken, and while the client does not read its responses. The connection
+ * ends after {@code maxIdleMs} without a complete request or a completely sent response, so neither a trickled frame
+ * nor an unread response keeps it open.
  */
 final class ClientConnection implements ConnectionHandler {
 
@@ -46,6 +47,7 @@ final class ClientConnection implements ConnectionHandler {
     private final RequestOrder unanswered;
     private final IdleTimeout idle;
     private final HoldTime held;
+    private final ConnectionThrottle throttle;
 
     /** Requests whose responses are given to the connection, and that the kernel has not taken yet. */
     private final Deque<Request> unsent = new ArrayDeque<>();
@@ -73,11 +75,13 @@ final class ClientConnection implements ConnectionHandler {
             InetSocketAddress peer,
             Authenticator.Listener listener,
             long maxIdleMs,
+            ClientQuotas quotas,
             Consumer<ClientConnection> onEnd) {
         this.loop = loop;
         this.peer = peer;
         this.authenticator = new Authenticator(listener, peer);
-        this.unanswered = new RequestOrder(authenticator);
+        this.throttle = new ConnectionThrottle(quotas, loop, listener.metrics().listener(), this::resume);
+        this.unanswered = new RequestOrder(authenticator, throttle);
         this.clock = listener.clock();
         this.held = new HoldTime(clock);
         this.idle = new IdleTimeout(loop, clock, maxIdleMs, this::closeNow);
@@ -91,10 +95,6 @@ final class ClientConnection implements ConnectionHandler {
 
     InetSocketAddress peer() {
         return peer;
-    }
-
-    String listener() {
-        return metrics.listener();
     }
 
     Authenticator authenticator() {
@@ -125,7 +125,7 @@ final class ClientConnection implements ConnectionHandler {
     @Override
     public void onOpen(Connection opened) {
         connection = opened;
-        LOG.debug("{} connected to {}", peer, listener());
+        LOG.debug("{} connected to {}", peer, metrics.listener());
         idle.start();
         authenticator.onOpen(opened, this::updateReading);
         if (shuttingDown) {
@@ -179,18 +179,11 @@ final class ClientConnection implements ConnectionHandler {
      * @throws RuntimeException if the response cannot be written
      */
     Outcome encode(Request request, ApiMessage response, int version) {
-        Connection open = connection;
-        if (open == null) {
+        if (connection == null) {
             return Outcome.Silence.SILENCE;
         }
         metrics.of(response.apiKey()).countErrors(response);
-        try {
-            return new Outcome.Response(
-                    Frames.response(open.allocator(), request.header().correlationId(), response, version));
-        } catch (OutOfMemoryError e) {
-            // The response itself is too large, and nothing else has changed.
-            throw new IllegalStateException("no memory for the response", e);
-        }
+        return Outcome.Response.of(request, response, version, connection.allocator());
     }
 
     /** Notes how a request ended; takes effect in the order of the requests. */
@@ -299,6 +292,7 @@ final class ClientConnection implements ConnectionHandler {
         if (connection != null) {
             reading = !draining
                     && !shuttingDown
+                    && !throttle.isMuted()
                     && !unanswered.isHolding()
                     && unanswered.size() + unsent.size() < MAX_UNANSWERED
                     && authenticator.acceptsFrame(unanswered.size() + unsent.size())
@@ -343,6 +337,7 @@ final class ClientConnection implements ConnectionHandler {
     public void onClosed(@Nullable Throwable cause) {
         connection = null;
         idle.cancel();
+        throttle.cancel();
         authenticator.onClosed(cause);
         unanswered.clear().forEach(Request::abandon);
         onEnd.accept(this);

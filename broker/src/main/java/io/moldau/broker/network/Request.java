@@ -2,6 +2,8 @@ package io.moldau.broker.network;
 
 import io.moldau.broker.acl.Access;
 import io.moldau.broker.network.DeprecatedRequests.Software;
+import io.moldau.broker.quota.ConnectionThrottle;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -47,13 +49,8 @@ public final class Request {
     private final WireReader body;
     private final int frameBytes;
 
-    /** When the steps of this request were done, in nanoseconds of the broker's clock; 0 before. */
-    private final long arrivedNs;
-
-    private long begunNs;
-    private long parkedNs;
-    private long completedNs;
-    private long sendingNs;
+    private final RequestTimes times = new RequestTimes();
+    private RequestQuotas quotas = RequestQuotas.NONE;
 
     /** Under which its API's requests are counted as well, or null. */
     private @Nullable String variant;
@@ -73,7 +70,7 @@ public final class Request {
         this.body = body;
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
-        this.arrivedNs = connection.nowNs();
+        times.arrivedNs = connection.nowNs();
     }
 
     /** The header. */
@@ -140,9 +137,14 @@ public final class Request {
         connection.identify(Software.of(name, version));
     }
 
+    /** Counts this request against the quotas of its client. */
+    public RequestQuotas quotas() {
+        return quotas;
+    }
+
     /** The name of the listener that accepted the client. */
     public String listener() {
-        return connection.listener();
+        return connection.metrics().listener();
     }
 
     /** Releases the frame before the request completes; its slices are invalid from now on. May be called again. */
@@ -171,20 +173,23 @@ public final class Request {
      * the connection's loop.
      */
     public void parked() {
-        if (outcome == null && parkedNs == 0) {
-            parkedNs = connection.nowNs();
+        if (outcome == null && times.parkedNs == 0) {
+            times.parkedNs = connection.nowNs();
             connection.metrics().of(header.apiKey()).addParked(1);
         }
     }
 
-    /** The handler receives the request. */
-    void begin() {
-        begunNs = connection.nowNs();
+    /** The handler receives the request. A client must authenticate before it can use up the quota of a client id. */
+    void begin(ConnectionThrottle throttle) {
+        times.begunNs = connection.nowNs();
+        if (connection.authenticator().isAuthenticated()) {
+            quotas = throttle.begin(identity().principal(), header, frameBytes);
+        }
     }
 
     /** All responses before this one are sent. */
     void sending() {
-        sendingNs = connection.nowNs();
+        times.sendingNs = connection.nowNs();
         if (outcome instanceof Outcome.Response response) {
             connection.metrics().countResponse(Parts.sizeInBytes(response.parts()));
         }
@@ -196,27 +201,10 @@ public final class Request {
         ListenerMetrics metrics = connection.metrics();
         metrics.countRequest(frameBytes);
         metrics.deprecated().count(header.apiKey(), header.apiVersion(), connection.software());
-        countIn(metrics.of(header.apiKey()), sentNs);
+        times.recordIn(metrics.of(header.apiKey()), this, sentNs);
         if (variant != null) {
-            countIn(metrics.of(variant), sentNs);
+            times.recordIn(metrics.of(variant), this, sentNs);
         }
-    }
-
-    private void countIn(RequestMetrics metrics, long sentNs) {
-        long handledNs = parkedNs == 0 ? completedNs : parkedNs;
-        metrics.countVersion(header.apiVersion());
-        metrics.record(RequestMetric.TOTAL_TIME, micros(arrivedNs, sentNs));
-        metrics.record(RequestMetric.REQUEST_QUEUE_TIME, micros(arrivedNs, begunNs));
-        metrics.record(RequestMetric.LOCAL_TIME, micros(begunNs, handledNs));
-        metrics.record(RequestMetric.REMOTE_TIME, micros(handledNs, completedNs));
-        metrics.record(RequestMetric.THROTTLE_TIME, 0);
-        metrics.record(RequestMetric.RESPONSE_QUEUE_TIME, micros(completedNs, sendingNs));
-        metrics.record(RequestMetric.RESPONSE_SEND_TIME, micros(sendingNs, sentNs));
-        metrics.record(RequestMetric.REQUEST_BYTES, frameBytes);
-    }
-
-    private static long micros(long fromNs, long toNs) {
-        return (toNs - fromNs) / 1_000;
     }
 
     /** Completes the request with a response in the request's version. */
@@ -346,8 +334,8 @@ public final class Request {
 
     void complete(Outcome result) {
         outcome = result;
-        completedNs = connection.nowNs();
-        if (parkedNs != 0) {
+        times.completedNs = connection.nowNs();
+        if (times.parkedNs != 0) {
             connection.metrics().of(header.apiKey()).addParked(-1);
         }
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.network;
 
+import io.moldau.broker.quota.ConnectionThrottle;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestOrder {
 
     private final RequestHandler handler;
+    private final ConnectionThrottle throttle;
 
     /** Requests that have begun and whose outcome has not taken effect. */
     private final Deque<Request> begun = new ArrayDeque<>();
@@ -36,7 +38,8 @@ final class RequestOrder {
      */
     private boolean beginning;
 
-    RequestOrder(RequestHandler handler) {
+    RequestOrder(RequestHandler handler, ConnectionThrottle throttle) {
+        this.throttle = throttle;
         this.handler = handler;
     }
 
@@ -72,7 +75,7 @@ final class RequestOrder {
             return;
         }
         beginning = true;
-        while (!queued.isEmpty()) {
+        while (!queued.isEmpty() && !throttle.isMuted()) {
             Request next = queued.element();
             boolean pipelined = handler.isPipelined(next.header().apiKey());
             if (!begun.isEmpty() && !(pipelined && pipelining)) {
@@ -80,8 +83,10 @@ final class RequestOrder {
             }
             pipelining = pipelined;
             begun.add(queued.remove());
-            next.begin();
+            next.begin(throttle);
+            long started = next.quotas().startWork();
             next.loop().run(() -> handler.handle(next));
+            next.quotas().endWork(started);
         }
         beginning = false;
     }

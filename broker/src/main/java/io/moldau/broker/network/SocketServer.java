@@ -1,10 +1,14 @@
 package io.moldau.broker.network;
 
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.config.Endpoint;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.transport.Acceptor;
+import io.moldau.protocol.transport.Admission;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Transport;
@@ -39,6 +43,8 @@ public final class SocketServer {
     private final Clock clock;
     private final RequestHandler handler;
     private final ConnectionLimits limits;
+    private final ClientQuotas quotas;
+    private final ConnectionRates rates;
     private final RequestMemory memory;
 
     /**
@@ -76,6 +82,8 @@ public final class SocketServer {
         this.clock = clock;
         this.handler = handler;
         this.limits = new ConnectionLimits(config);
+        this.quotas = new ClientQuotas(clock, config);
+        this.rates = new ConnectionRates(config, quotas);
         this.loops = loops;
         this.heapBytes = heapBytes;
         this.metrics = config.listeners().stream()
@@ -120,7 +128,7 @@ public final class SocketServer {
                         endpoint.port(),
                         config.listenBacklog(),
                         options,
-                        (peer, loop) -> accept(byLoop.get(loops.indexOf(loop)), peer, loop));
+                        acceptorOf(endpoint.listener(), byLoop));
                 bound.put(endpoint.listener(), listener);
                 LOG.info("listening on {}", endpoint.resolved(() -> "*", listener.port()));
             }
@@ -133,6 +141,17 @@ public final class SocketServer {
     /** Applies other limits to new connections; open ones stay. Any thread may call. */
     public void limitTo(NetworkConfig changed) {
         limits.configure(changed);
+        rates.configure(changed);
+    }
+
+    /** The quotas of clients, which the stored settings have to be passed to. */
+    public ClientQuotas quotas() {
+        return quotas;
+    }
+
+    /** The rates of new connections. */
+    public ConnectionRates rates() {
+        return rates;
     }
 
     private RequestMemory memoryOf(String listener) {
@@ -193,24 +212,38 @@ public final class SocketServer {
                 .toList();
     }
 
+    private Acceptor acceptorOf(String listener, List<Authenticator.Listener> byLoop) {
+        return new Acceptor() {
+            @Override
+            public Admission admit(InetSocketAddress peer) {
+                return rates.admit(listener, peer.getAddress());
+            }
+
+            @Override
+            public @Nullable ConnectionHandler accept(InetSocketAddress peer, Loop loop) {
+                return SocketServer.this.accept(byLoop.get(loops.indexOf(loop)), peer, loop);
+            }
+        };
+    }
+
     private @Nullable ConnectionHandler accept(Authenticator.Listener shared, InetSocketAddress peer, Loop loop) {
         String listener = shared.metrics().listener();
         if (limitMs != null) {
             return null;
         }
-        if (!limits.admit(peer.getAddress(), config.isForBrokersAlone(listener))) {
+        if (!limits.admit(peer.getAddress(), listener)) {
             LOG.info("refusing a connection of {}: too many connections are open", peer);
             return null;
         }
         if (!shared.unauthenticated().makeRoom(peer.getAddress())) {
-            limits.release(peer.getAddress(), config.isForBrokersAlone(listener));
+            limits.release(peer.getAddress(), listener);
             LOG.info("refusing a connection of {}: too many connections wait for their authentication", peer);
             return null;
         }
         long number = accepted.incrementAndGet();
         shared.metrics().connections().increment(ConnectionMetric.CREATED);
         ClientConnection connection =
-                new ClientConnection(loop, peer, shared, config.maxIdleMs(), gone -> ended(number, gone));
+                new ClientConnection(loop, peer, shared, config.maxIdleMs(), quotas, gone -> ended(number, gone));
         connections.put(number, connection);
         shutDownIfClosing(connection);
         return connection;
@@ -219,7 +252,7 @@ public final class SocketServer {
     private void ended(long number, ClientConnection connection) {
         connections.remove(number);
         connection.metrics().connections().increment(ConnectionMetric.CLOSED);
-        limits.release(connection.peer().getAddress(), config.isForBrokersAlone(connection.listener()));
+        limits.release(connection.peer().getAddress(), connection.metrics().listener());
         completeIfClosed();
     }
 

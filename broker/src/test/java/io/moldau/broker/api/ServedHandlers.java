@@ -2,9 +2,12 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.quota.StoredQuotas;
 import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;
+import io.moldau.config.QuotaEntity;
+import io.moldau.config.QuotaType;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualLoop;
@@ -22,6 +25,7 @@ import io.moldau.protocol.transport.client.RpcOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +109,15 @@ public final class ServedHandlers {
                 })));
         channel = opened.get(0);
         scheduler.runReady();
+    }
+
+    /** Sets the only quota of the default user. */
+    public ServedHandlers withQuota(QuotaType type, double limit) {
+        server.quotas()
+                .onConfig(
+                        StoredQuotas.configEntity(QuotaEntity.client(QuotaEntity.DEFAULT, null)),
+                        Optional.of(Map.of(type.key(), type.format(limit))));
+        return this;
     }
 
     public SocketServer server() {

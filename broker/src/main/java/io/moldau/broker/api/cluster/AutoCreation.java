@@ -2,10 +2,10 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.NewTopic;
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.CreateTopicsRequest;
@@ -33,6 +33,9 @@ public final class AutoCreation {
     static final int MAX_IN_FLIGHT = 100;
 
     private static final int TIMEOUT_MS = 5_000;
+
+    /** The last version of CreateTopics that a default quota cannot refuse to the broker itself (KIP-599). */
+    private static final int PERMISSIVE_VERSION = 5;
 
     private final TopicCreationConfig config;
     private final Controller controller;
@@ -70,25 +73,25 @@ public final class AutoCreation {
      * Requests a topic that a client's request names; false when auto-creation is off, or when too many topics are
      * being created.
      */
-    boolean request(String name) {
+    boolean request(String name, RequestQuotas quotas) {
         if (!config.autoCreate()) {
             return false;
         } else if (name.equals(InternalTopics.OFFSETS)) {
             return requestOffsets();
         }
-        return name.equals(InternalTopics.TRANSACTIONS) ? requestTransactions() : create(ordinary(name));
+        return name.equals(InternalTopics.TRANSACTIONS) ? requestTransactions() : create(ordinary(name), quotas);
     }
 
     /** Requests the topic of the group coordinators; false when too many topics are being created. */
     public boolean requestOffsets() {
-        return create(internal(InternalTopics.OFFSETS, config.offsets(), Map.of()));
+        return create(internal(InternalTopics.OFFSETS, config.offsets(), Map.of()), RequestQuotas.NONE);
     }
 
     /** Requests the topic of the transaction coordinators; false when too many topics are being created. */
     public boolean requestTransactions() {
         // Whatever the default is: an unclean election could undo the decision on a transaction.
         Map<String, String> clean = Map.of("unclean.leader.election.enable", "false");
-        return create(internal(InternalTopics.TRANSACTIONS, config.transactions(), clean));
+        return create(internal(InternalTopics.TRANSACTIONS, config.transactions(), clean), RequestQuotas.NONE);
     }
 
     private NewTopic ordinary(String name) {
@@ -109,7 +112,7 @@ public final class AutoCreation {
         return new NewTopic(name, wanted.partitions(), replicas, Map.of(), configs);
     }
 
-    private boolean create(NewTopic topic) {
+    private boolean create(NewTopic topic, RequestQuotas quotas) {
         if (!image.get().isComplete()) {
             return false;
         }
@@ -120,25 +123,25 @@ public final class AutoCreation {
         if (writer != null) {
             writer.create(topic, image.get(), (error, message) -> {
                 inFlight.decrementAndGet();
-                report(topic.name(), error, message);
+                report(topic, quotas, error, message);
             });
         } else if (forwarder.isElsewhere()) {
-            forward(topic);
+            forward(topic, quotas);
         } else {
-            createHere(topic);
+            createHere(topic, quotas);
         }
         return true;
     }
 
-    private void createHere(NewTopic topic) {
+    private void createHere(NewTopic topic, RequestQuotas quotas) {
         controller.createTopics(List.of(topic), false, answer -> {
             inFlight.decrementAndGet();
             answer.map(results -> results.get(0))
-                    .ifPresent(result -> report(topic.name(), result.error(), result.message()));
+                    .ifPresent(result -> report(topic, quotas, result.error(), result.message()));
         });
     }
 
-    private void forward(NewTopic topic) {
+    private void forward(NewTopic topic, RequestQuotas quotas) {
         CreateTopicsRequest request = CreateTopicsRequest.builder()
                 .topics(List.of(CreatableTopic.builder()
                         .name(topic.name())
@@ -150,14 +153,14 @@ public final class AutoCreation {
                         .build()))
                 .timeoutMs(TIMEOUT_MS)
                 .build();
-        forwarder.forward(request, ApiKey.CREATE_TOPICS.highestVersion(), TIMEOUT_MS, new Forwarder.Listener() {
+        forwarder.forward(request, PERMISSIVE_VERSION, TIMEOUT_MS, new Forwarder.Listener() {
             @Override
             public void onAnswer(ApiMessage response) {
                 inFlight.decrementAndGet();
                 ((CreateTopicsResponse) response)
                         .topics()
                         .forEach(created ->
-                                report(created.name(), ErrorCode.of(created.errorCode()), created.errorMessage()));
+                                report(topic, quotas, ErrorCode.of(created.errorCode()), created.errorMessage()));
             }
 
             @Override
@@ -172,11 +175,12 @@ public final class AutoCreation {
         });
     }
 
-    private static void report(String name, ErrorCode error, @Nullable String message) {
+    private static void report(NewTopic topic, RequestQuotas quotas, ErrorCode error, @Nullable String message) {
         if (error == ErrorCode.NONE) {
-            LOG.info("auto-created topic {}", name);
+            LOG.info("auto-created topic {}", topic.name());
+            quotas.admitMutations(topic.partitions());
         } else if (error != ErrorCode.TOPIC_ALREADY_EXISTS) {
-            LOG.warn("cannot auto-create topic {}: {}", name, message);
+            LOG.warn("cannot auto-create topic {}: {}", topic.name(), message);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.NewPartitions;
 import io.moldau.controller.policy.Result;
@@ -45,11 +46,15 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
 
     @Override
     public void handle(Request request, CreatePartitionsRequest message) {
-        answer(request.access(), message, request::respond);
+        answer(request.access(), request.quotas(), message, request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
-    void answer(Access access, CreatePartitionsRequest message, Consumer<CreatePartitionsResponse> respond) {
+    void answer(
+            Access access,
+            RequestQuotas quotas,
+            CreatePartitionsRequest message,
+            Consumer<CreatePartitionsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatePartitionsTopic::name).toList());
         Map<String, CreatePartitionsTopicResult> results = new LinkedHashMap<>();
@@ -73,30 +78,36 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                 additions.add(addition(topic));
             }
         }
-        controller.createPartitions(additions, message.validateOnly(), answer -> {
-            List<NewPartitions> grown = new ArrayList<>();
-            answer.ifPresent(outcomes -> {
-                for (int i = 0; i < additions.size(); i++) {
-                    Result<String> outcome = outcomes.get(i);
-                    String name = additions.get(i).topic();
-                    results.put(name, result(name, outcome.error(), outcome.message()));
-                    if (outcome.value() != null && !message.validateOnly()) {
-                        grown.add(additions.get(i));
-                    }
-                }
-            });
-            metadata.await(
-                    image -> grown.stream().allMatch(addition -> isServed(image, addition)),
-                    message.timeoutMs(),
-                    shown -> {
-                        grown.stream()
-                                .filter(addition -> !shown && !isServed(metadata.image(), addition))
-                                .forEach(addition -> results.put(addition.topic(), timedOut(addition.topic())));
-                        respond.accept(CreatePartitionsResponse.builder()
-                                .results(List.copyOf(results.values()))
-                                .build());
+        ControllerMutations.<NewPartitions, String>submit(
+                message.validateOnly() ? RequestQuotas.NONE : quotas,
+                additions,
+                addition -> Math.max(0, addition.count())
+                        - ControllerMutations.partitionsOf(metadata.image(), addition.topic()),
+                (admitted, done) -> controller.createPartitions(admitted, message.validateOnly(), done),
+                answer -> {
+                    List<NewPartitions> grown = new ArrayList<>();
+                    answer.ifPresent(outcomes -> {
+                        for (int i = 0; i < additions.size(); i++) {
+                            Result<String> outcome = outcomes.get(i);
+                            String name = additions.get(i).topic();
+                            results.put(name, result(name, outcome.error(), outcome.message()));
+                            if (outcome.value() != null && !message.validateOnly()) {
+                                grown.add(additions.get(i));
+                            }
+                        }
                     });
-        });
+                    metadata.await(
+                            image -> grown.stream().allMatch(addition -> isServed(image, addition)),
+                            message.timeoutMs(),
+                            shown -> {
+                                grown.stream()
+                                        .filter(addition -> !shown && !isServed(metadata.image(), addition))
+                                        .forEach(addition -> results.put(addition.topic(), timedOut(addition.topic())));
+                                respond.accept(CreatePartitionsResponse.builder()
+                                        .results(List.copyOf(results.values()))
+                                        .build());
+                            });
+                });
     }
 
     private static boolean isServed(MetadataImage image, NewPartitions addition) {

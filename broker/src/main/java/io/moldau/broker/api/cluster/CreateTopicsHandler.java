@@ -8,6 +8,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.config.ConfigEntry;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.active.Controller;
@@ -59,11 +60,12 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
 
     @Override
     public void handle(Request request, CreateTopicsRequest message) {
-        answer(request.access(), message, request::respond);
+        answer(request.access(), request.quotas(), message, request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
-    void answer(Access access, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
+    void answer(
+            Access access, RequestQuotas quotas, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatableTopic::name).toList());
         Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
@@ -93,25 +95,38 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             respond.accept(response(results));
             return;
         }
-        controller.createTopics(wanted, message.validateOnly(), answer -> {
-            List<TopicImage> created = new ArrayList<>();
-            answer.ifPresent(outcomes -> {
-                for (int i = 0; i < wanted.size(); i++) {
-                    results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
-                    TopicImage topic = outcomes.get(i).value();
-                    if (topic != null && !message.validateOnly()) {
-                        created.add(topic);
-                    }
-                }
-            });
-            metadata.await(
-                    image -> created.stream().allMatch(topic -> isServed(image, topic)), message.timeoutMs(), shown -> {
-                        created.stream()
-                                .filter(topic -> !shown && !isServed(metadata.image(), topic))
-                                .forEach(topic -> results.put(topic.name(), timedOut(topic.name())));
-                        respond.accept(response(results));
+        ControllerMutations.<NewTopic, TopicImage>submit(
+                message.validateOnly() ? RequestQuotas.NONE : quotas,
+                wanted,
+                this::newPartitions,
+                (admitted, done) -> controller.createTopics(admitted, message.validateOnly(), done),
+                answer -> {
+                    List<TopicImage> created = new ArrayList<>();
+                    answer.ifPresent(outcomes -> {
+                        for (int i = 0; i < wanted.size(); i++) {
+                            results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
+                            TopicImage topic = outcomes.get(i).value();
+                            if (topic != null && !message.validateOnly()) {
+                                created.add(topic);
+                            }
+                        }
                     });
-        });
+                    metadata.await(
+                            image -> created.stream().allMatch(topic -> isServed(image, topic)),
+                            message.timeoutMs(),
+                            shown -> {
+                                created.stream()
+                                        .filter(topic -> !shown && !isServed(metadata.image(), topic))
+                                        .forEach(topic -> results.put(topic.name(), timedOut(topic.name())));
+                                respond.accept(response(results));
+                            });
+                });
+    }
+
+    private int newPartitions(NewTopic topic) {
+        return metadata.image().topic(topic.name()) != null
+                ? 0
+                : Math.max(topic.partitions(), topic.assignments().size());
     }
 
     private static boolean isServed(MetadataImage image, TopicImage topic) {

@@ -7,6 +7,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.Result;
@@ -51,11 +52,16 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
 
     @Override
     public void handle(Request request, DeleteTopicsRequest message) {
-        answer(request.access(), message, request.header().apiVersion(), request::respond);
+        answer(request.access(), request.quotas(), message, request.header().apiVersion(), request::respond);
     }
 
     /** Answers once, at once or on the controller's loop; the results are in the order of the request. */
-    void answer(Access access, DeleteTopicsRequest message, int version, Consumer<DeleteTopicsResponse> respond) {
+    void answer(
+            Access access,
+            RequestQuotas quotas,
+            DeleteTopicsRequest message,
+            int version,
+            Consumer<DeleteTopicsResponse> respond) {
         List<DeleteTopicState> requested = version >= DeleteTopicsRequest.TOPICS_SINCE
                 ? message.topics()
                 : message.topicNames().stream()
@@ -69,17 +75,22 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             respond.accept(response(targets));
             return;
         }
-        controller.deleteTopics(wanted.stream().map(Target::reference).toList(), answer -> {
-            for (int i = 0; i < wanted.size(); i++) {
-                if (answer.isEmpty()) {
-                    wanted.get(i).fail(ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER.message());
-                } else {
-                    Result<String> result = answer.get().get(i);
-                    wanted.get(i).fail(result.error(), result.message());
-                }
-            }
-            new Completion(targets, respond).await(message.timeoutMs());
-        });
+        ControllerMutations.<TopicReference, String>submit(
+                quotas,
+                wanted.stream().map(Target::reference).toList(),
+                topic -> ControllerMutations.partitionsOf(metadata.image(), topic.name()),
+                controller::deleteTopics,
+                answer -> {
+                    for (int i = 0; i < wanted.size(); i++) {
+                        if (answer.isEmpty()) {
+                            wanted.get(i).fail(ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER.message());
+                        } else {
+                            Result<String> result = answer.get().get(i);
+                            wanted.get(i).fail(result.error(), result.message());
+                        }
+                    }
+                    new Completion(targets, respond).await(message.timeoutMs());
+                });
     }
 
     private List<Target> targets(Access access, List<DeleteTopicState> requested) {

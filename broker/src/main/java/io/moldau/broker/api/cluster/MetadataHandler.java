@@ -7,6 +7,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.controller.policy.TopicNames;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -48,17 +49,19 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
 
     @Override
     public void handle(Request request, MetadataRequest message) {
-        request.respond(answer(request.access(), message, request.header().apiVersion(), request.listener()));
+        request.respond(answer(
+                request.access(), request.quotas(), message, request.header().apiVersion(), request.listener()));
     }
 
     /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
-    MetadataResponse answer(Access access, MetadataRequest message, int version, String listener) {
+    MetadataResponse answer(
+            Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
         MetadataImage image = metadata.image();
         return MetadataResponse.builder()
                 .brokers(brokers(image, listener))
                 .clusterId(clusterId)
                 .controllerId(image.controllerId())
-                .topics(topics(image, message, version, listener, access))
+                .topics(topics(image, message, version, listener, access, quotas))
                 .clusterAuthorizedOperations(
                         message.includeClusterAuthorizedOperations()
                                 ? access.clusterOperations()
@@ -91,7 +94,12 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     }
 
     private List<MetadataResponseTopic> topics(
-            MetadataImage image, MetadataRequest message, int version, String listener, Access access) {
+            MetadataImage image,
+            MetadataRequest message,
+            int version,
+            String listener,
+            Access access,
+            RequestQuotas quotas) {
         TopicDescriber describer = new TopicDescriber(
                 image,
                 listener,
@@ -114,7 +122,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             // Describes each topic once, however often the request names it: the description may be a thousand times as
             // long as the name.
             if (topic.name() == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
-                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access));
+                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, quotas));
             }
         }
         return answers;
@@ -126,7 +134,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             MetadataRequestTopic requested,
             int version,
             boolean mayCreate,
-            Access access) {
+            Access access,
+            RequestQuotas quotas) {
         String name = requested.name();
         boolean byId = name == null || !requested.topicId().equals(Uuid.ZERO);
         if (byId && version < FIRST_VERSION_BY_ID) {
@@ -153,7 +162,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         } else if (TopicNames.problemOf(name).isPresent()) {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
         }
-        boolean created = mayCreate && autoCreation.request(name);
+        boolean created = mayCreate && autoCreation.request(name, quotas);
         return failed(created ? ErrorCode.LEADER_NOT_AVAILABLE : image.absence(), name, Uuid.ZERO);
     }
 

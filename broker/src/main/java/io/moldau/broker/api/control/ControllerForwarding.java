@@ -11,7 +11,8 @@ import io.moldau.protocol.message.ApiMessage;
  * controller's response. When it finds no controller, its own handler answers with NOT_CONTROLLER.
  *
  * <p>A broker with an authorizer forwards nothing, like Kafka with ZooKeeper: the controller would authorise and audit
- * the broker's principal in place of the client's, and that may have more permissions or fewer.
+ * the broker's principal in place of the client's, and that may have more permissions or fewer. Nor does a broker
+ * forward what {@code controller_mutation_rate} limits: the controller has to count it for the client.
  *
  * @param <Q> the request's message
  */
@@ -29,7 +30,9 @@ public final class ControllerForwarding<Q extends ApiMessage> extends GuardedHan
 
     @Override
     public void handle(Request request, Q message) {
-        if (!forwarder.isElsewhere() || request.access().isRestricted()) {
+        if (!forwarder.isElsewhere()
+                || request.access().isRestricted()
+                || request.quotas().isLimitedMutation()) {
             guarded.handle(request, message);
             return;
         }

@@ -14,6 +14,7 @@ import io.moldau.broker.quota.ReplicationQuota;
 import io.moldau.config.NetworkConfig;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchResponse;
@@ -88,7 +89,14 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         }
         request.countAlsoAs(replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
         FetchSessionCache.Home home = sessions.homeOf(body.sessionId());
-        request.on(home.loop()).run(() -> serve(home, request, body));
+        int quotaBytes = request.quotas().admitFetch();
+        request.on(home.loop()).run(() -> {
+            if (quotaBytes == 0) {
+                request.respond(throttled(home, request, body));
+            } else {
+                serve(home, request, body, quotaBytes);
+            }
+        });
     }
 
     /** A fetch with a replica id moves the high watermark, so only a listener that brokers use accepts it. */
@@ -105,7 +113,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     }
 
     /** The version decides which of two fields has the id; the other field has its default, "consumer". */
-    private static int replicaId(FetchRequest body) {
+    public static int replicaId(FetchRequest body) {
         return body.replicaId() == CONSUMER ? body.replicaState().replicaId() : body.replicaId();
     }
 
@@ -120,7 +128,34 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 body.isolationLevel() == READ_COMMITTED);
     }
 
-    private void serve(FetchSessionCache.Home home, Request request, FetchRequest body) {
+    /**
+     * A response without partitions (KIP-219). The session takes the request's changes and keeps its unread partitions
+     * for the next fetch. A full fetch opens no session, as its response would have to name every partition.
+     */
+    private static FetchResponse throttled(FetchSessionCache.Home home, Request request, FetchRequest body) {
+        boolean isFull =
+                body.sessionEpoch() == FetchSessionEpoch.FULL || body.sessionEpoch() == FetchSessionEpoch.FINAL;
+        FetchRequest applied = isFull
+                ? FetchRequest.builder()
+                        .sessionId(body.sessionId())
+                        .sessionEpoch(FetchSessionEpoch.FINAL)
+                        .build()
+                : body;
+        ErrorCode error = FetchPlan.of(
+                        home.sessions(),
+                        request.header().apiVersion(),
+                        request.identity().principal(),
+                        false,
+                        applied)
+                .error();
+        return error == ErrorCode.NONE
+                ? FetchResponse.builder()
+                        .sessionId(isFull ? FetchSessionEpoch.NO_SESSION : body.sessionId())
+                        .build()
+                : FetchAnswer.failed(error);
+    }
+
+    private void serve(FetchSessionCache.Home home, Request request, FetchRequest body, int quotaBytes) {
         int version = request.header().apiVersion();
         Reader reader = reader(body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
@@ -132,17 +167,20 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             return;
         }
         // Followers set their own limit, replica.fetch.response.max.bytes.
-        FetchLimits limits = FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : network.maxFetchBytes());
-        FetchOperation operation = new FetchOperation(request.on(home.loop()), session, reader, limits, results -> {
-            count(results, ofReplica);
-            if (isShortOf(limits, results.values())) {
-                sessions.metrics().increment(ofReplica ? FetchMetric.EXPIRED_FOLLOWERS : FetchMetric.EXPIRED_CONSUMERS);
-            }
-            boolean readCommitted = body.isolationLevel() == READ_COMMITTED;
-            FetchResponse response =
-                    FetchAnswer.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
-            request.respond(response, () -> FetchAnswer.release(response));
-        });
+        FetchLimits limits =
+                FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : Math.min(quotaBytes, network.maxFetchBytes()));
+        FetchOperation operation =
+                new FetchOperation(request.on(home.loop()), session, reader, limits, request.quotas(), results -> {
+                    count(results, ofReplica);
+                    if (isShortOf(limits, results.values())) {
+                        sessions.metrics()
+                                .increment(ofReplica ? FetchMetric.EXPIRED_FOLLOWERS : FetchMetric.EXPIRED_CONSUMERS);
+                    }
+                    boolean readCommitted = body.isolationLevel() == READ_COMMITTED;
+                    FetchResponse response =
+                            FetchAnswer.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
+                    request.respond(response, () -> FetchAnswer.release(response));
+                });
         operation.start(partitions, cluster.get().topicNames()::get, request.access());
         request.loop().run(() -> {
             request.parked();

@@ -4,6 +4,7 @@ import io.moldau.broker.acl.Access;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.LinkedHashMap;
@@ -37,6 +38,7 @@ final class FetchOperation {
     private final FetchSession session;
     private final Reader reader;
     private final FetchLimits limits;
+    private final RequestQuotas quotas;
     private final Consumer<Map<FetchTarget, ReadResult>> reply;
 
     /** The latest result of every partition that has been read. */
@@ -69,11 +71,13 @@ final class FetchOperation {
             FetchSession session,
             Reader reader,
             FetchLimits limits,
+            RequestQuotas quotas,
             Consumer<Map<FetchTarget, ReadResult>> reply) {
         this.home = home;
         this.session = session;
         this.reader = reader;
         this.limits = limits;
+        this.quotas = quotas;
         this.reply = reply;
     }
 
@@ -128,7 +132,12 @@ final class FetchOperation {
         }
         FetchStop stop = stops.get(index);
         stop.shard().loop().run(() -> {
-            bytes = stop.read(reader, limits, bytes, results);
+            long started = quotas.startWork();
+            try {
+                bytes = stop.read(reader, limits, bytes, results);
+            } finally {
+                quotas.endWork(started);
+            }
             boolean waits = mayWait && bytes < limits.minBytes();
             if (waits || session.isKept()) {
                 stop.watch(reader, results, waits);

@@ -120,6 +120,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             reply.accept(refusal);
             return;
         }
+        long started = request.quotas().startWork();
         try {
             boolean adds = request.header().apiVersion() >= ADDS_PARTITIONS_SINCE;
             TransactionCheck check = check(id, body.transactionalId(), adds);
@@ -130,6 +131,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             released.run();
             ApiException error = request.errorOf(e);
             reply.accept(AppendReply.failed(error.error(), error.getMessage()));
+        } finally {
+            request.quotas().endWork(started);
         }
     }
 

@@ -2,8 +2,9 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
-import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.cluster.StoredNames;
+import io.moldau.broker.quota.StoredQuotas;
+import io.moldau.config.QuotaEntity;
+import io.moldau.config.QuotaType;
 import io.moldau.controller.store.ClientSettings;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ApiException;
@@ -18,21 +19,16 @@ import io.moldau.protocol.message.DescribeClientQuotasResponse.ValueData;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the quotas of clients that ZooKeeper stores (KIP-546). This broker does not enforce them. */
+/** Lists the quotas of clients that ZooKeeper stores (KIP-546).  */
 public final class DescribeClientQuotasHandler implements ApiHandler<DescribeClientQuotasRequest> {
 
     private static final byte EXACT = 0;
     private static final byte ANY = 2;
-
-    /** The types of entities in requests, by their names in paths. */
-    private static final Map<String, String> TYPES = Map.of("users", "user", "clients", "client-id", "ips", "ip");
 
     private final MetadataStore store;
     private final Loop storeLoop;
@@ -67,13 +63,14 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
                 return;
             }
             List<EntryData> entries = new ArrayList<>();
-            read.value().forEach((entity, settings) -> {
-                Map<String, @Nullable String> parts = parts(entity);
-                List<ValueData> quotas = quotas(settings);
-                if (!quotas.isEmpty() && matches(message, parts)) {
-                    entries.add(new EntryData(entityData(parts), quotas));
-                }
-            });
+            read.value()
+                    .forEach((stored, settings) -> StoredQuotas.quotaEntity(stored)
+                            .ifPresent(entity -> {
+                                List<ValueData> quotas = quotas(entity, settings);
+                                if (!quotas.isEmpty() && matches(message, entity.names())) {
+                                    entries.add(new EntryData(entity.parts(EntityData::new), quotas));
+                                }
+                            }));
             request.respond(DescribeClientQuotasResponse.builder()
                     .errorMessage(null)
                     .entries(entries)
@@ -85,7 +82,9 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
         Set<String> types = new HashSet<>();
         for (ComponentData component : components) {
             String type = component.entityType();
-            if (!TYPES.containsValue(type)) {
+            if (type.isEmpty()) {
+                throw new ApiException(ErrorCode.INVALID_REQUEST, "the entity type is empty");
+            } else if (!QuotaEntity.TYPES.contains(type)) {
                 throw new ApiException(ErrorCode.UNSUPPORTED_VERSION, "there are no quotas of the type '" + type + "'");
             } else if (!types.add(type)) {
                 throw new ApiException(ErrorCode.INVALID_REQUEST, "the request names " + type + " twice");
@@ -95,45 +94,38 @@ public final class DescribeClientQuotasHandler implements ApiHandler<DescribeCli
                 throw new ApiException(ErrorCode.INVALID_REQUEST, type + ": a name belongs to an exact match alone");
             }
         }
-        if (types.contains("ip") && types.size() > 1) {
+        if (types.contains(QuotaEntity.IP) && types.size() > 1) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "quotas of an ip have no user and no client-id");
         }
     }
 
-    /** The names of an entity by type; null for the default of a type. */
-    private static Map<String, @Nullable String> parts(ConfigEntity entity) {
-        Map<String, @Nullable String> parts = new LinkedHashMap<>();
-        String[] path = entity.path().split("/", -1);
-        for (int i = 0; i + 1 < path.length; i += 2) {
-            parts.put(TYPES.getOrDefault(path[i], path[i]), StoredNames.decode(path[i + 1]));
-        }
-        return parts;
-    }
-
-    private static List<EntityData> entityData(Map<String, @Nullable String> parts) {
-        List<EntityData> data = new ArrayList<>(parts.size());
-        parts.forEach((type, name) -> data.add(new EntityData(type, name)));
-        return data;
-    }
-
-    private static boolean matches(DescribeClientQuotasRequest message, Map<String, @Nullable String> parts) {
+    private static boolean matches(DescribeClientQuotasRequest message, Map<String, String> names) {
         return message.components().stream()
-                        .allMatch(component -> parts.containsKey(component.entityType())
-                                && (component.matchType() == ANY
-                                        || Objects.equals(parts.get(component.entityType()), component.match())))
-                && (!message.strict() || parts.size() == message.components().size());
+                        .allMatch(component -> matches(component, names.get(component.entityType())))
+                && (!message.strict() || names.size() == message.components().size());
     }
 
-    /** The settings that are numbers: a user's also have credentials. */
-    private static List<ValueData> quotas(Map<String, String> settings) {
+    private static boolean matches(ComponentData component, @Nullable String name) {
+        return name != null
+                && (component.matchType() == ANY
+                        || (name.equals(QuotaEntity.DEFAULT)
+                                ? component.match() == null
+                                : name.equals(component.match())));
+    }
+
+    /** Includes limits that are out of range, so that an operator can find and remove them. */
+    private static List<ValueData> quotas(QuotaEntity entity, Map<String, String> settings) {
         List<ValueData> quotas = new ArrayList<>();
-        settings.forEach((key, value) -> {
+        for (QuotaType type : entity.quotaTypes()) {
+            String text = settings.get(type.key());
             try {
-                quotas.add(new ValueData(key, Double.parseDouble(value)));
+                if (text != null) {
+                    quotas.add(new ValueData(type.key(), Double.parseDouble(text)));
+                }
             } catch (NumberFormatException e) {
-                // not a quota
+                // ClientQuotas has logged it, and a response can carry only numbers.
             }
-        });
+        }
         return quotas;
     }
 }

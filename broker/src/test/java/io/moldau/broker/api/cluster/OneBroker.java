@@ -53,11 +53,11 @@ public final class OneBroker implements BrokerChannel {
     public final MemoryStore store = tree.connect(loop);
     public final MetadataCache metadata = new MetadataCache(loop);
     public final BrokerConfig config;
-    final StoredConfigs stored = new StoredConfigs(loop);
+    public final StoredConfigs stored = new StoredConfigs(loop);
     final CurrentBrokerConfig currentConfig;
     final TopicConfigs topicConfigs;
     public final Controller controller;
-    final ConfigChanges changes;
+    public final ConfigChanges changes;
     public final Forwarder forwarder;
     boolean deletes = true;
 

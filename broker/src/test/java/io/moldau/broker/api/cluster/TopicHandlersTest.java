@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.acl.Access;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.CreatePartitionsRequest;
@@ -41,6 +42,7 @@ class TopicHandlersTest {
         CreateTopicsHandler handler = new CreateTopicsHandler(at.controller, at.currentConfig, at.metadata);
         CreateTopicsResponse response = at.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                RequestQuotas.NONE,
                 CreateTopicsRequest.builder()
                         .topics(List.of(topics))
                         .validateOnly(validateOnly)
@@ -60,7 +62,7 @@ class TopicHandlersTest {
         AutoCreation autoCreation =
                 new AutoCreation(at.config.topicCreation(), at.controller, at.forwarder, at.metadata::image);
         MetadataResponse response = new MetadataHandler(at.metadata, "cluster", autoCreation)
-                .answer(Access.UNRESTRICTED, request, version, OneBroker.LISTENER);
+                .answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, version, OneBroker.LISTENER);
         at.scheduler.runReady();
         assertThat(response.size(version)).isPositive();
         return response;
@@ -98,7 +100,8 @@ class TopicHandlersTest {
                 .topics(List.of(MetadataRequestTopic.builder().name("t").build()))
                 .allowAutoTopicCreation(true)
                 .build();
-        MetadataResponse response = untold.answer(Access.UNRESTRICTED, request, 12, OneBroker.LISTENER);
+        MetadataResponse response =
+                untold.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, 12, OneBroker.LISTENER);
         assertThat(error(response.topics().get(0).errorCode())).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
         broker.scheduler.runReady();
         assertThat(broker.metadata.image().topics()).isEmpty();
@@ -212,7 +215,10 @@ class TopicHandlersTest {
         List<CreateTopicsResponse> answers = new ArrayList<>();
         CreateTopicsRequest.Builder request = CreateTopicsRequest.builder().timeoutMs(500);
         handler.answer(
-                Access.UNRESTRICTED, request.topics(List.of(topic("t").build())).build(), answers::add);
+                Access.UNRESTRICTED,
+                RequestQuotas.NONE,
+                request.topics(List.of(topic("t").build())).build(),
+                answers::add);
         broker.scheduler.advance(499);
         assertThat(answers).isEmpty();
         broker.release();
@@ -220,7 +226,10 @@ class TopicHandlersTest {
 
         broker.holdBack = true;
         handler.answer(
-                Access.UNRESTRICTED, request.topics(List.of(topic("u").build())).build(), answers::add);
+                Access.UNRESTRICTED,
+                RequestQuotas.NONE,
+                request.topics(List.of(topic("u").build())).build(),
+                answers::add);
         broker.scheduler.advance(500);
         assertThat(error(answers.get(1).topics().get(0).errorCode())).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         broker.release();
@@ -249,7 +258,7 @@ class TopicHandlersTest {
             }
             request.topicNames(names);
         }
-        handler.answer(Access.UNRESTRICTED, request.build(), version, answers::add);
+        handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request.build(), version, answers::add);
         broker.scheduler.advance(Math.max(0, timeoutMs));
         assertThat(answers).hasSize(1);
         assertThat(answers.get(0).size(version)).isPositive();
@@ -314,6 +323,7 @@ class TopicHandlersTest {
         CreatePartitionsHandler handler = new CreatePartitionsHandler(broker.controller, broker.metadata);
         CreatePartitionsResponse response = broker.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                RequestQuotas.NONE,
                 CreatePartitionsRequest.builder()
                         .topics(List.of(
                                 CreatePartitionsTopic.builder()
@@ -361,7 +371,7 @@ class TopicHandlersTest {
                 "cluster",
                 new AutoCreation(
                         broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image));
-        assertThatThrownBy(() -> handler.answer(Access.UNRESTRICTED, byId, 10, OneBroker.LISTENER))
+        assertThatThrownBy(() -> handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, byId, 10, OneBroker.LISTENER))
                 .isInstanceOf(ApiException.class);
         assertThat(handler.failure(byId, new ApiException(ErrorCode.INVALID_REQUEST))
                         .size(10))
@@ -391,11 +401,11 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 eager.config.topicCreation(), eager.controller, eager.forwarder, eager.metadata::image);
         for (int i = 0; i < AutoCreation.MAX_IN_FLIGHT; i++) {
-            assertThat(autoCreation.request("t" + i)).isTrue();
+            assertThat(autoCreation.request("t" + i, RequestQuotas.NONE)).isTrue();
         }
-        assertThat(autoCreation.request("onemore")).isFalse();
+        assertThat(autoCreation.request("onemore", RequestQuotas.NONE)).isFalse();
         eager.scheduler.runReady();
-        assertThat(autoCreation.request("onemore")).isTrue();
+        assertThat(autoCreation.request("onemore", RequestQuotas.NONE)).isTrue();
     }
 
     @Test
@@ -404,12 +414,12 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image);
         MetadataHandler handler = new MetadataHandler(broker.metadata, "cluster", autoCreation);
-        MetadataResponse response = handler.answer(Access.UNRESTRICTED, asking("t"), 9, "INTERNAL");
+        MetadataResponse response = handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 9, "INTERNAL");
         assertThat(response.brokers()).isEmpty();
         assertThat(response.topics().get(0).partitions().get(0).leaderId()).isEqualTo(-1);
         assertThat(response.topics().get(0).partitions().get(0).errorCode())
                 .isEqualTo(ErrorCode.LISTENER_NOT_FOUND.code());
-        assertThat(handler.answer(Access.UNRESTRICTED, asking("t"), 5, "INTERNAL")
+        assertThat(handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 5, "INTERNAL")
                         .topics()
                         .get(0)
                         .partitions()

@@ -13,6 +13,7 @@ import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.TopicPartition;
@@ -45,10 +46,11 @@ class FetchOperationTest {
     private FetchOperation fetch(List<FetchTarget> targets, FetchLimits limits) {
         FetchSession session =
                 new FetchSession(FetchSessionEpoch.NO_SESSION, Principal.ANONYMOUS, false, false, targets, 0);
-        FetchOperation operation = new FetchOperation(fixture.home, session, Reader.CONSUMER, limits, all -> {
-            fixture.home.assertOnLoop();
-            replies.add(targets.stream().map(all::get).toArray(ReadResult[]::new));
-        });
+        FetchOperation operation =
+                new FetchOperation(fixture.home, session, Reader.CONSUMER, limits, RequestQuotas.NONE, all -> {
+                    fixture.home.assertOnLoop();
+                    replies.add(targets.stream().map(all::get).toArray(ReadResult[]::new));
+                });
         fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
         return operation;

@@ -11,6 +11,7 @@ import io.moldau.broker.log.Batches;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.security.Principal;
@@ -50,13 +51,14 @@ class FetchStopTest {
     }
 
     private void fetch(Reader reader, FetchLimits limits) {
-        FetchOperation operation = new FetchOperation(fixture.home, session, reader, limits, results -> {
-            results.forEach((target, result) -> {
-                session.sent(target, result);
-                result.slice().close();
-            });
-            answers.add(results);
-        });
+        FetchOperation operation =
+                new FetchOperation(fixture.home, session, reader, limits, RequestQuotas.NONE, results -> {
+                    results.forEach((target, result) -> {
+                        session.sent(target, result);
+                        result.slice().close();
+                    });
+                    answers.add(results);
+                });
         fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
     }

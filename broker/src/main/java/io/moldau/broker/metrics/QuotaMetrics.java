@@ -1,0 +1,122 @@
+package io.moldau.broker.metrics;
+
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionRates;
+import io.moldau.broker.quota.ThrottleTimes;
+import io.moldau.broker.quota.TokenBucket;
+import io.moldau.config.QuotaEntity;
+import io.moldau.config.QuotaType;
+import io.moldau.controller.cluster.StoredNames;
+import io.moldau.protocol.metrics.Attributes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The metrics of client quotas and of the rates of connections: an MBean for each token bucket. On the ticking thread.
+ */
+final class QuotaMetrics {
+
+    private static final double PERCENT_PER_NANO = 1 / ClientQuotas.NANOS_PER_PERCENT;
+
+    private final ClientQuotas quotas;
+    private final MetricTable table;
+
+    /** The names of the MBeans of the buckets that have one. */
+    private final Map<TokenBucket, String> beans = new HashMap<>();
+
+    QuotaMetrics(ClientQuotas quotas, ConnectionRates rates, MetricTable table) {
+        this.quotas = quotas;
+        this.table = table;
+        for (QuotaType type : List.of(QuotaType.PRODUCE, QuotaType.FETCH, QuotaType.CONTROLLER_MUTATION)) {
+            group(type).attributes(muted(type));
+        }
+        group(QuotaType.REQUEST)
+                .attributes(
+                        muted(QuotaType.REQUEST).perSecond("exempt-request-time", quotas::exemptNs, PERCENT_PER_NANO));
+        MetricGroup connections = group(QuotaType.CONNECTION);
+        connections.attributes(rate("broker-connection-accept-rate", rates.ofBroker(), 1));
+        rates.ofListeners().forEach((listener, counted) -> {
+            ThrottleTimes pauses = counted.accepted().throttles();
+            connections.attributes(
+                    attributes(QuotaType.CONNECTION, counted.accepted())
+                            .quotient("connection-accept-throttle-time", pauses::sumMs, pauses::count)
+                            .quotient(
+                                    "ip-connection-accept-throttle-time",
+                                    counted.refused()::sumMs,
+                                    counted.refused()::count),
+                    "listener",
+                    listener);
+            new MetricGroup(table, "kafka.network", "Acceptor")
+                    .meter(
+                            "AcceptorBlockedPercent",
+                            () -> TimeUnit.MILLISECONDS.toNanos(pauses.sumMs()),
+                            "listener",
+                            listener);
+        });
+    }
+
+    /** Adds the MBeans of new buckets, and removes those of buckets that are gone. */
+    void update() {
+        Set<TokenBucket> gone = new HashSet<>(beans.keySet());
+        Set<String> names = new HashSet<>(beans.values());
+        for (QuotaType type : QuotaType.values()) {
+            quotas.buckets(type).active().forEach((entity, bucket) -> {
+                if (!gone.remove(bucket)) {
+                    String name = name(type, entity);
+                    // The name is taken while a dropped bucket has it, or if a client has the id "<default>".
+                    if (names.add(name)) {
+                        beans.put(bucket, name);
+                        table.add(name, new AttributesGauge(attributes(type, bucket)));
+                    }
+                }
+            });
+        }
+        gone.forEach(bucket -> table.remove(Objects.requireNonNull(beans.remove(bucket))));
+    }
+
+    /** Kafka encodes the user as in ZooKeeper, and leaves the client id as it is. */
+    private String name(QuotaType type, QuotaEntity entity) {
+        List<List<String>> tags = entity.parts((tag, name) ->
+                List.of(tag, name == null || tag.equals(QuotaEntity.USER) ? StoredNames.encode(name) : name));
+        return group(type).name("", tags.stream().flatMap(List::stream).toArray(String[]::new));
+    }
+
+    private MetricGroup group(QuotaType type) {
+        return new MetricGroup(
+                table,
+                "kafka.server",
+                switch (type) {
+                    case PRODUCE -> "Produce";
+                    case FETCH -> "Fetch";
+                    case REQUEST -> "Request";
+                    case CONTROLLER_MUTATION -> "ControllerMutation";
+                    case CONNECTION -> "socket-server-metrics";
+                });
+    }
+
+    private Attributes muted(QuotaType type) {
+        return new Attributes(table.clock())
+                .value("queue-size", () -> (double) quotas.buckets(type).mutedConnections());
+    }
+
+    private Attributes attributes(QuotaType type, TokenBucket bucket) {
+        Attributes rate = switch (type) {
+            case PRODUCE, FETCH -> rate("byte-rate", bucket, 1);
+            case REQUEST -> rate("request-time", bucket, PERCENT_PER_NANO);
+            case CONTROLLER_MUTATION -> rate("mutation-rate", bucket, 1).value("tokens", bucket::tokens);
+            case CONNECTION -> rate("connection-accept-rate", bucket, 1);
+        };
+        return type == QuotaType.CONNECTION
+                ? rate
+                : rate.quotient("throttle-time", bucket.throttles()::sumMs, bucket.throttles()::count);
+    }
+
+    private Attributes rate(String name, TokenBucket bucket, double scale) {
+        return new Attributes(table.clock()).perSecond(name, bucket::taken, scale);
+    }
+}

@@ -1,0 +1,64 @@
+package io.moldau.broker.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.quota.StoredQuotas;
+import io.moldau.config.QuotaEntity;
+import io.moldau.protocol.message.ListGroupsResponse;
+import io.moldau.protocol.runtime.ManualScheduler;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The limits on new connections, on real sockets. The broker's clock stands still, so no token returns. */
+class ConnectionRateTest {
+
+    private static TestBroker broker(Map<String, String> settings) {
+        return new TestBroker(
+                request -> request.respond(ListGroupsResponse.builder().build()),
+                settings,
+                new ManualScheduler().clock());
+    }
+
+    @Test
+    void aPausedListenerServesTheConnectionsThatWaited() throws IOException {
+        try (TestBroker broker = broker(Map.of("max.connection.creation.rate", "30", "quota.window.num", "2"))) {
+            for (int i = 0; i < 33; i++) {
+                try (RawClient client = new RawClient(broker.port())) {
+                    assertThat(client.request(i, 0).flush().response()).isEqualTo(i);
+                }
+            }
+            assertThat(broker.server().rates().ofListeners().values())
+                    .extracting(listener -> listener.accepted().throttles().count())
+                    .containsExactly(3L);
+        }
+    }
+
+    @Test
+    void aConnectionAboveTheRateOfItsAddressIsClosedUnread() throws IOException {
+        try (TestBroker broker = broker(Map.of("quota.window.num", "2"))) {
+            broker.server()
+                    .quotas()
+                    .onConfig(
+                            StoredQuotas.configEntity(QuotaEntity.address("127.0.0.1")),
+                            Optional.of(Map.of("connection_creation_rate", "10")));
+            for (int i = 0; i < 11; i++) {
+                try (RawClient client = new RawClient(broker.port())) {
+                    assertThat(client.request(i, 0).flush().isClosedByBroker()).isEqualTo(i == 10);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aListenerHasItsOwnLimitOfOpenConnections() throws IOException {
+        try (TestBroker broker = broker(Map.of("listener.name.plaintext.max.connections", "1"));
+                RawClient first = new RawClient(broker.port())) {
+            assertThat(first.request(1, 0).flush().response()).isEqualTo(1);
+            try (RawClient second = new RawClient(broker.port())) {
+                assertThat(second.isClosedByBroker()).isTrue();
+            }
+        }
+    }
+}
