@@ -35,6 +35,9 @@ public interface Admin extends AutoCloseable {
     /** The configuration of topics and brokers; usable until this client is closed. */
     ConfigAdmin configs();
 
+    /** The quotas of clients; usable until this client is closed. */
+    QuotaAdmin quotas();
+
     /** The placement and leadership of partitions; usable until this client is closed. */
     PartitionAdmin partitions();
 

@@ -176,6 +176,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public QuotaAdmin quotas() {
+        return new ClusterQuotas(router);
+    }
+
+    @Override
     public PartitionAdmin partitions() {
         return new ClusterPartitions(router);
     }

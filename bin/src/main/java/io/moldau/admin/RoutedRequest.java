@@ -1,6 +1,7 @@
 package io.moldau.admin;
 
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.ClusterClient;
@@ -71,7 +72,9 @@ final class RoutedRequest<R extends ApiMessage, T> implements RpcCallback<R> {
         try {
             answer.complete(read.apply(response));
         } catch (ApiException e) {
-            if (route.hasMoved(e.error()) && !router.isPast(deadlineMs)) {
+            // After a throttled request the broker mutes the connection, which delays the next attempt (KIP-599).
+            boolean retriable = route.hasMoved(e.error()) || e.error() == ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+            if (retriable && !router.isPast(deadlineMs)) {
                 router.await(this);
             } else {
                 fail(e);

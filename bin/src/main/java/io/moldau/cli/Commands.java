@@ -48,6 +48,9 @@ import io.moldau.cli.process.BrokerStart;
 import io.moldau.cli.process.BrokerStop;
 import io.moldau.cli.process.Dev;
 import io.moldau.cli.process.Rehearsal;
+import io.moldau.cli.quota.QuotaDelete;
+import io.moldau.cli.quota.QuotaList;
+import io.moldau.cli.quota.QuotaSet;
 import io.moldau.cli.records.Consume;
 import io.moldau.cli.records.ConsumerReader;
 import io.moldau.cli.records.GroupConsumerReader;
@@ -130,6 +133,9 @@ final class Commands {
                         "Reset a group's committed offsets",
                         c -> new GroupReset(c, admins, InstantSource.system()))
                 .add("group delete", "Delete groups and their committed offsets", c -> new GroupDelete(c, admins))
+                .add("quota list", "List quotas, or those that apply to one client", c -> new QuotaList(c, admins))
+                .add("quota set", "Limit a user, a client id or an IP address", c -> new QuotaSet(c, admins))
+                .add("quota delete", "Delete quotas", c -> new QuotaDelete(c, admins))
                 .add(
                         "txn list",
                         "List transactional ids and the states of their transactions",

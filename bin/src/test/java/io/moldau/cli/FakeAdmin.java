@@ -14,6 +14,7 @@ import io.moldau.admin.NewTopic;
 import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.Probe;
 import io.moldau.admin.ProbeAdmin;
+import io.moldau.admin.QuotaAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.TransactionAdmin;
@@ -35,6 +36,7 @@ public final class FakeAdmin implements Admin {
     public final List<BrokerDescription> brokers =
             new ArrayList<>(List.of(new BrokerDescription(1, "here", 9092, null)));
     public final FakeConfigs configs = new FakeConfigs();
+    private final FakeQuotas quotas = new FakeQuotas();
     public final FakePartitions partitions = new FakePartitions(topics);
     public final FakeGroups groups = new FakeGroups();
     public final FakeTransactions transactions = new FakeTransactions();
@@ -99,6 +101,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public ConfigAdmin configs() {
         return configs;
+    }
+
+    @Override
+    public QuotaAdmin quotas() {
+        return quotas;
     }
 
     @Override

@@ -17,21 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kafka-configs}, for topics and brokers. */
-@Command(description = "Prints and changes the settings of topics and brokers, with the options of Kafka's tool.")
+/** {@code kafka-configs}. */
+@Command(description = "Prints and changes settings, quotas and SCRAM credentials, with the options of Kafka's tool.")
 public final class KafkaConfigs extends KafkaCommand {
 
     /** A comma that is not within brackets. */
     private static final String BETWEEN_SETTINGS = ",(?![^\\[]*])";
-
-    /** The entity types that have quotas, and no other settings. */
-    private static final Set<String> QUOTAS = Set.of("users", "clients", "ips");
 
     /** What to do: exactly one. */
     static final class Action {
@@ -46,34 +43,8 @@ public final class KafkaConfigs extends KafkaCommand {
     @ArgGroup(multiplicity = "1")
     private Action action = new Action();
 
-    @Option(names = "--entity-type", paramLabel = "<type>", description = "topics or brokers")
-    private @Nullable String entityType;
-
-    @Option(names = "--entity-name", paramLabel = "<name>", description = "The topic, or the id of the broker")
-    private @Nullable String entityName;
-
-    @Option(names = "--entity-default", description = "The defaults of all brokers")
-    private boolean entityDefault;
-
-    @Option(names = "--topic", paramLabel = "<topic>", description = "Short for --entity-type topics --entity-name")
-    private @Nullable String topic;
-
-    @Option(names = "--broker", paramLabel = "<id>", description = "Short for --entity-type brokers --entity-name")
-    private @Nullable String broker;
-
-    @Option(names = "--broker-defaults", description = "Short for --entity-type brokers --entity-default")
-    private boolean brokerDefaults;
-
-    @Option(
-            names = {"--user", "--client", "--ip"},
-            paramLabel = "<name>",
-            description = "Quotas, which are not supported yet")
-    private List<String> quotaOwners = List.of();
-
-    @Option(
-            names = {"--user-defaults", "--client-defaults", "--ip-defaults"},
-            description = "Default quotas, which are not supported yet")
-    private boolean[] quotaDefaults = {};
+    @Mixin
+    private ConfigEntityOptions entity = new ConfigEntityOptions();
 
     @Option(names = "--all", description = "With --describe: defaults, too")
     private boolean all;
@@ -97,59 +68,63 @@ public final class KafkaConfigs extends KafkaCommand {
 
     @Override
     int run(Admin admin, Console console) {
-        ConfigResource.Type type = type();
+        ConfigEntityOptions.Selection selected = entity.get();
+        String type = selected.types().get(0);
+        String name = selected.names().isEmpty() ? null : selected.names().get(0);
+        ClientConfigs clients = ClientConfigs.TYPES.containsKey(type)
+                ? new ClientConfigs(admin, selected.types(), selected.names())
+                : null;
         if (action.describe) {
-            resources(admin, type).forEach(resource -> describe(admin, resource, console));
+            if (clients != null) {
+                clients.describe(console.out());
+            } else {
+                resources(admin, type(type), name).forEach(resource -> describe(admin, resource, console));
+            }
             return 0;
         }
-        ConfigResource resource = named(type);
-        if (resource == null) {
-            throw new Failure("--alter needs --topic, --broker or --broker-defaults");
+        if (name == null || selected.names().size() < selected.types().size()) {
+            throw new Failure("--alter needs --entity-name or --entity-default for each entity type");
         }
-        alter(admin, resource);
+        if (clients != null) {
+            clients.alter(added(), delete);
+        } else {
+            alter(admin, named(type(type), name), added());
+        }
         console.out()
-                .println("Completed updating " + (isDefaults(resource) ? "default " : "") + "config for "
-                        + title(resource) + ".");
+                .println(
+                        name.isEmpty()
+                                ? "Completed updating default config for " + type + " in the cluster."
+                                : "Completed updating config for " + type.substring(0, type.length() - 1) + " " + name
+                                        + ".");
         return 0;
     }
 
-    private ConfigResource.Type type() {
-        if (!quotaOwners.isEmpty() || quotaDefaults.length > 0 || QUOTAS.contains(String.valueOf(entityType))) {
-            throw new Failure("the quotas of users, clients and IP addresses are not supported yet: there are none");
-        }
-        boolean topics = topic != null || "topics".equals(entityType);
-        boolean brokers = broker != null || brokerDefaults || "brokers".equals(entityType);
-        if (topics == brokers) {
-            throw new Failure(
-                    entityType == null || topics
-                            ? "choose either a topic or a broker: --topic, --broker, --broker-defaults or --entity-type"
-                            : "--entity-type " + entityType + " is not supported, only topics and brokers");
-        }
-        return topics ? ConfigResource.Type.TOPIC : ConfigResource.Type.BROKER;
+    private static ConfigResource.Type type(String type) {
+        return switch (type) {
+            case "topics" -> ConfigResource.Type.TOPIC;
+            case "brokers" -> ConfigResource.Type.BROKER;
+            default ->
+                throw new Failure(
+                        "--entity-type " + type + " is not supported, only topics, brokers, users, clients and ips");
+        };
     }
 
-    /** The resource that the options name; null if they name only a type. */
-    private @Nullable ConfigResource named(ConfigResource.Type type) {
-        if (brokerDefaults || entityDefault) {
+    private static ConfigResource named(ConfigResource.Type type, String name) {
+        if (name.isEmpty()) {
             if (type == ConfigResource.Type.TOPIC) {
                 throw new Failure("topics have no defaults of their own: use --broker-defaults");
             }
             return ConfigResource.BROKER_DEFAULTS;
         }
-        String name = Stream.of(topic, broker, entityName)
-                .filter(each -> each != null)
-                .findFirst()
-                .orElse(null);
-        if (name != null && type == ConfigResource.Type.BROKER && !name.matches("\\d{1,9}")) {
+        if (type == ConfigResource.Type.BROKER && !name.matches("\\d{1,9}")) {
             throw new Failure("a broker is named by its id, not " + name);
         }
-        return name == null ? null : new ConfigResource(type, name);
+        return new ConfigResource(type, name);
     }
 
-    private List<ConfigResource> resources(Admin admin, ConfigResource.Type type) {
-        ConfigResource named = named(type);
-        if (named != null) {
-            return List.of(named);
+    private static List<ConfigResource> resources(Admin admin, ConfigResource.Type type, @Nullable String name) {
+        if (name != null) {
+            return List.of(named(type, name));
         }
         if (type == ConfigResource.Type.TOPIC) {
             return ClusterOptions.await(admin.topics()).stream()
@@ -183,7 +158,7 @@ public final class KafkaConfigs extends KafkaCommand {
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    private void alter(Admin admin, ConfigResource resource) {
+    private Map<String, String> added() {
         Map<String, String> set = new LinkedHashMap<>(KafkaCommand.read(addFile));
         if (add != null) {
             for (String setting : add.split(BETWEEN_SETTINGS, -1)) {
@@ -199,6 +174,10 @@ public final class KafkaConfigs extends KafkaCommand {
         if (set.isEmpty() && delete.isEmpty()) {
             throw new Failure("--alter needs --add-config, --add-config-file or --delete-config");
         }
+        return set;
+    }
+
+    private void alter(Admin admin, ConfigResource resource, Map<String, String> set) {
         Set<String> present = delete.isEmpty()
                 ? Set.of()
                 : ClusterOptions.await(admin.configs().describe(resource)).stream()

@@ -38,12 +38,6 @@ class KafkaToolsTest {
 
     @Test
     void unsupportedOptionsAreRefused() {
-        refuses(
-                KafkaConfigs::new,
-                "quotas of users, clients and IP addresses are not supported",
-                "--describe",
-                "--entity-type",
-                "users");
         refuses(KafkaConfigs::new, "unknown option: '--force'", "--describe", "--topic", "orders", "--force");
         refuses(
                 KafkaTopics::new,
@@ -55,7 +49,6 @@ class KafkaToolsTest {
                 "1",
                 "--replica-assignment",
                 "1");
-        refuses(KafkaConfigs::new, "quotas", "--alter", "--user", "alice", "--add-config", "producer_byte_rate=1");
     }
 
     @Test
@@ -259,16 +252,6 @@ class KafkaToolsTest {
                 "there:9092",
                 "--date-format",
                 "{");
-        refuses(
-                KafkaConfigs::new,
-                "quotas of users, clients and IP addresses are not supported",
-                "--describe",
-                "--user",
-                "ada",
-                "--client",
-                "app",
-                "--user-defaults",
-                "--client-defaults");
         refuses(
                 KafkaReassignPartitions::new,
                 "does not move replicas between the log directories",
