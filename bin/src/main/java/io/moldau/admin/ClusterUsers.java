@@ -12,6 +12,8 @@ import io.moldau.protocol.message.DescribeUserScramCredentialsRequest;
 import io.moldau.protocol.message.DescribeUserScramCredentialsResponse;
 import io.moldau.protocol.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 import io.moldau.protocol.security.ScramMechanism;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@link UserAdmin} over Kafka's protocol. */
 final class ClusterUsers implements UserAdmin {
-    private static final int SALT_BYTES = 32;
+    private static final int SALT_BITS = 130;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final RequestRouter router;
@@ -82,8 +84,9 @@ final class ClusterUsers implements UserAdmin {
         }
         // The broker checks this too, but only after this process has computed all iterations.
         ScramUsers.checkIterations(password.iterations());
-        byte[] salt = new byte[SALT_BYTES];
-        RANDOM.nextBytes(salt);
+        // The form of Kafka's salts, which a broker also invents for unknown users: another would show who exists.
+        byte[] salt =
+                new BigInteger(SALT_BITS, RANDOM).toString(Character.MAX_RADIX).getBytes(StandardCharsets.UTF_8);
         return new ScramCredentialUpsertion(
                 user,
                 password.mechanism().id(),

@@ -5,6 +5,7 @@ import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.zookeeper.ZkAddress;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -40,20 +41,20 @@ public final class ZooKeeperUsers implements UserAdmin, AutoCloseable {
     private final CompletableFuture<Boolean> connected = new CompletableFuture<>();
 
     /** Connects in the background. */
-    public ZooKeeperUsers(ZkAddress address) {
-        this.address = address;
-        this.store = new ZkMetadataStore(loop, address, TIMEOUT_MS, TIMEOUT_MS);
+    public ZooKeeperUsers(ZkEnsemble ensemble) {
+        this.address = ensemble.address();
+        this.store = new ZkMetadataStore(loop, ensemble, TIMEOUT_MS, TIMEOUT_MS);
         this.users = new ScramUsers(store, loop, (entity, settings) -> {});
         loop.schedule(TIMEOUT_MS, () -> connected.completeExceptionally(failure("no answer in " + TIMEOUT_MS + " ms")));
         loop.execute(() -> store.start(event -> connected.complete(true)));
     }
 
-    /** Gives a user one password for every mechanism, and returns when ZooKeeper has stored it. */
+    /** Gives a user one password for every mechanism, and returns when an embedded ZooKeeper has stored it. */
     public static void create(ZkAddress address, String user, String password) {
         List<Password> passwords = Arrays.stream(ScramMechanism.values())
                 .map(mechanism -> new Password(mechanism, password, ScramMechanism.MIN_ITERATIONS))
                 .toList();
-        try (ZooKeeperUsers users = new ZooKeeperUsers(address)) {
+        try (ZooKeeperUsers users = new ZooKeeperUsers(ZkEnsemble.embedded(address))) {
             users.alter(user, passwords, Set.of()).join();
         }
     }

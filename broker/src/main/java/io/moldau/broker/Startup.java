@@ -34,10 +34,13 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> start() {
-        return clusterId()
+        CompletableFuture<Broker> started = clusterId()
                 .thenCompose(this::identify)
                 .thenCompose(Broker::readAcls)
                 .thenCompose(Broker::open);
+        // A broker that has started keeps trying instead.
+        membership.listenToDenials(reason -> started.completeExceptionally(new StartupException(reason)));
+        return started;
     }
 
     private CompletableFuture<String> clusterId() {
@@ -54,7 +57,8 @@ final class Startup {
         return config.zooKeeper().embedded()
                 ? "the embedded ZooKeeper" + after + "is the machine overloaded?"
                 : "ZooKeeper at " + config.zooKeeper().servers() + after
-                        + "start it, or check zookeeper.connect; a new cluster of one broker needs neither";
+                        + "start it, or check zookeeper.connect and zookeeper.ssl.*;"
+                        + " a new cluster of one broker needs neither";
     }
 
     private CompletableFuture<Broker> identify(String clusterId) {

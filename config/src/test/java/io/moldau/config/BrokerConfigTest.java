@@ -114,8 +114,6 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "zookeeper.set.acl,true",
-        "zookeeper.ssl.client.enable,true",
         "create.topic.policy.class.name,com.example.Policy",
         "alter.config.policy.class.name,com.example.Policy",
         "remote.log.storage.system.enable,true",

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A stand-alone ZooKeeper, the one Apache Kafka 3.9.2 ships, in a process of its own. */
@@ -16,9 +17,13 @@ public final class ZooKeeperProcess implements AutoCloseable {
     private final int port = Ports.free();
     private final Host host;
     private final Path directory;
+    private final String moreSettings;
+    private final List<String> jvmOptions;
     private JavaProcess process;
 
-    private ZooKeeperProcess(Host host, Path directory) {
+    private ZooKeeperProcess(Host host, Path directory, String moreSettings, List<String> jvmOptions) {
+        this.moreSettings = moreSettings;
+        this.jvmOptions = jvmOptions;
         this.host = host;
         this.directory = directory;
         this.process = launch();
@@ -28,7 +33,8 @@ public final class ZooKeeperProcess implements AutoCloseable {
         Path settings = directory.resolve("zookeeper.properties");
         try {
             Files.createDirectories(directory);
-            Files.writeString(settings, """
+            Files.writeString(
+                    settings, """
                     dataDir=%s
                     clientPort=%d
                     clientPortAddress=%s
@@ -36,7 +42,7 @@ public final class ZooKeeperProcess implements AutoCloseable {
                     tickTime=200
                     maxSessionTimeout=60000
                     admin.enableServer=false
-                    """.formatted(directory.resolve("zookeeper"), port, host.address()));
+                    """.formatted(directory.resolve("zookeeper"), port, host.address()) + moreSettings);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -44,7 +50,8 @@ public final class ZooKeeperProcess implements AutoCloseable {
                 host,
                 "ZooKeeper",
                 directory.resolve("zookeeper.out"),
-                List.of("-Xmx128m", Log4j.option(directory)),
+                Stream.concat(Stream.of("-Xmx128m", Log4j.option(directory)), jvmOptions.stream())
+                        .toList(),
                 ClassPaths.kafka(),
                 List.of("org.apache.zookeeper.server.quorum.QuorumPeerMain", settings.toString()));
     }
@@ -54,9 +61,17 @@ public final class ZooKeeperProcess implements AutoCloseable {
         return start(Host.LOCAL, directory);
     }
 
+    /** Starts ZooKeeper with more lines of settings, and more options for its JVM. */
+    public static ZooKeeperProcess start(Path directory, String moreSettings, String... jvmOptions) {
+        return await(new ZooKeeperProcess(Host.LOCAL, directory, moreSettings, List.of(jvmOptions)));
+    }
+
     /** Starts ZooKeeper on another host. */
     public static ZooKeeperProcess start(Host host, Path directory) {
-        ZooKeeperProcess started = new ZooKeeperProcess(host, directory);
+        return await(new ZooKeeperProcess(host, directory, "", List.of()));
+    }
+
+    private static ZooKeeperProcess await(ZooKeeperProcess started) {
         // A broker gives up after its session timeout, which is short in many tests.
         Awaitility.await("ZooKeeper")
                 .atMost(Limits.HANG)

@@ -8,7 +8,9 @@ import io.moldau.cli.Format;
 import io.moldau.cli.FormatOption;
 import io.moldau.cli.Json;
 import io.moldau.cli.Pause;
+import io.moldau.cli.ZooKeeperOptions;
 import io.moldau.config.ClientConfig;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -18,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,11 +36,8 @@ public final class Doctor implements Callable<Integer> {
     /** Every rule: a new constant in one of these enums is all that a new check needs. */
     static final List<Check> CHECKS = checks();
 
-    @Option(
-            names = "--zookeeper",
-            paramLabel = "<host:port>",
-            description = "Examine the nodes in ZooKeeper as well; with the chroot of zookeeper.connect")
-    private @Nullable String zooKeeper;
+    @Mixin
+    private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
 
     @Option(names = "--local", description = "Examine this machine and the brokers that run on it as well")
     private boolean local;
@@ -84,7 +82,8 @@ public final class Doctor implements Callable<Integer> {
         try (Admin admin = admins.apply(cluster.properties(console))) {
             FactCollector collector = new FactCollector(admin, clock, pause);
             Facts facts = collector.collectAll(isRemote(cluster.bootstrap(console)));
-            ZooKeeperFacts nodes = zooKeeper == null ? null : ZooKeeperReader.read(zooKeeper, clock.millis());
+            ZkEnsemble ensemble = zooKeeper.ensemble();
+            ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
             List<Finding> findings = Check.examine(facts.with(nodes, machine), CHECKS);
             collector.gaps().forEach(gap -> console.err().println("moldau: " + gap));

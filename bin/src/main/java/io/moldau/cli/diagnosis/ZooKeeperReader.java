@@ -1,13 +1,14 @@
 package io.moldau.cli.diagnosis;
 
 import io.moldau.cli.Failure;
+import io.moldau.cli.ZooKeeperOptions;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.ReassignmentNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
-import io.moldau.controller.store.zookeeper.ZkAddress;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,24 +52,25 @@ final class ZooKeeperReader implements AutoCloseable {
     /**
      * Reads everything that the checks need.
      *
-     * @param connect as in {@code zookeeper.connect}
      * @throws Failure if ZooKeeper does not answer
      */
-    static ZooKeeperFacts read(String connect, long nowMs) {
-        ZkAddress address = ZkAddress.parse(connect);
-        try (ZooKeeperReader reader = open(address)) {
+    static ZooKeeperFacts read(ZkEnsemble ensemble, long nowMs) {
+        try (ZooKeeperReader reader = open(ensemble)) {
             return reader.read(nowMs);
         } catch (IOException | KeeperException e) {
-            throw new Failure("cannot read from ZooKeeper at " + connect + ": " + e.getMessage(), e);
+            throw new Failure(
+                    "cannot read from ZooKeeper at " + ensemble.address() + ": " + e.getMessage() + "\n"
+                            + ZooKeeperOptions.ADVICE,
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Failure("interrupted while reading from ZooKeeper", e);
         }
     }
 
-    private static ZooKeeperReader open(ZkAddress address) throws IOException, InterruptedException {
+    private static ZooKeeperReader open(ZkEnsemble ensemble) throws IOException, InterruptedException {
         CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = new ZooKeeper(address.servers(), TIMEOUT_MS, event -> {
+        ZooKeeper client = ensemble.connect(TIMEOUT_MS, event -> {
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.countDown();
             }
@@ -77,7 +79,7 @@ final class ZooKeeperReader implements AutoCloseable {
             client.close();
             throw new IOException("no answer in " + TIMEOUT_MS + " ms");
         }
-        return new ZooKeeperReader(client, address.chroot());
+        return new ZooKeeperReader(client, ensemble.address().chroot());
     }
 
     private ZooKeeperFacts read(long nowMs) throws KeeperException, InterruptedException {

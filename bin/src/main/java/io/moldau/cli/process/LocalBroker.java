@@ -12,8 +12,10 @@ import io.moldau.cli.process.BrokerLauncher.RunningBroker;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkAddress;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.http.BrokerHttp;
 import io.moldau.protocol.runtime.FaultHandler;
@@ -138,7 +140,9 @@ final class LocalBroker implements RunningBroker {
                 SystemSecurity.INSTANCE,
                 new ZkMetadataStore(
                         loops.controller(),
-                        address,
+                        config.zooKeeper().embedded()
+                                ? ZkEnsemble.embedded(address)
+                                : ZkEnsemble.ofBroker(address, config.settings()),
                         config.zooKeeper().sessionTimeoutMs(),
                         config.zooKeeper().connectionTimeoutMs()),
                 disks,
@@ -155,10 +159,18 @@ final class LocalBroker implements RunningBroker {
         String logs = config.storage().directories().get(0);
         Path directory = Path.of(logs + "-zookeeper");
         try {
-            return EmbeddedZooKeeper.start(directory, 0);
+            return EmbeddedZooKeeper.start(directory, 0, isSecured(config));
         } catch (FileSystemException e) {
             throw Failure.of("log.dirs=" + logs + ": the embedded ZooKeeper keeps its data beside it", e);
         }
+    }
+
+    /** A client of ZooKeeper could read the credentials of such a broker, and change its ACLs and trust stores. */
+    private static boolean isSecured(BrokerConfig config) {
+        return config.settings().getBoolean("zookeeper.set.acl")
+                || config.settings().isSet("authorizer.class.name")
+                || config.network().listeners().stream()
+                        .anyMatch(listener -> listener.security() != SecurityProtocol.PLAINTEXT);
     }
 
     /** Kafka's default is more than the cores of a small machine. */

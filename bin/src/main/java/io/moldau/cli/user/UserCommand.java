@@ -6,27 +6,25 @@ import io.moldau.admin.ZooKeeperUsers;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
-import io.moldau.controller.store.zookeeper.ZkAddress;
+import io.moldau.cli.Failure;
+import io.moldau.cli.ZooKeeperOptions;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.security.ScramMechanism;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The base of the commands for users: connects to a broker, or to ZooKeeper. */
 abstract class UserCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(
-            names = "--zookeeper",
-            paramLabel = "<host:port>",
-            description =
-                    "Use ZooKeeper in place of a broker, as for the first user; with the chroot of zookeeper.connect")
-    private @Nullable String zooKeeper;
+    @Mixin
+    private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
 
     private final Console console;
     private final AdminFactory admins;
@@ -38,13 +36,18 @@ abstract class UserCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        if (zooKeeper == null) {
+        ZkEnsemble ensemble = zooKeeper.ensemble();
+        if (ensemble == null) {
             try (Admin admin = admins.apply(cluster.properties(console))) {
                 run(admin.users(), console);
             }
         } else {
-            try (ZooKeeperUsers users = new ZooKeeperUsers(ZkAddress.parse(zooKeeper))) {
+            try (ZooKeeperUsers users = new ZooKeeperUsers(ensemble)) {
                 run(users, console);
+            } catch (ApiException e) {
+                throw e.error() == ErrorCode.UNKNOWN_SERVER_ERROR
+                        ? new Failure(e.getMessage() + "\n" + ZooKeeperOptions.ADVICE, e)
+                        : e;
             }
         }
         return 0;

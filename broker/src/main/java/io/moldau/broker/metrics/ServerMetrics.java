@@ -152,12 +152,10 @@ final class ServerMetrics {
         session.meter("ZooKeeperSyncConnectsPerSec", () -> store.sessions().get(SessionCount.CONNECTED));
         session.meter("ZooKeeperDisconnectsPerSec", () -> store.sessions().get(SessionCount.DISCONNECTED));
         session.meter("ZooKeeperExpiresPerSec", () -> store.sessions().get(SessionCount.EXPIRED));
-        for (String unused : List.of(
-                "ZooKeeperAuthFailuresPerSec",
-                "ZooKeeperReadOnlyConnectsPerSec",
-                "ZooKeeperSaslAuthenticationsPerSec")) {
-            session.meter(unused, () -> 0);
-        }
+        session.meter(
+                "ZooKeeperSaslAuthenticationsPerSec", () -> store.sessions().get(SessionCount.AUTHENTICATED));
+        session.meter("ZooKeeperAuthFailuresPerSec", () -> store.sessions().get(SessionCount.AUTHENTICATION_FAILED));
+        session.meter("ZooKeeperReadOnlyConnectsPerSec", () -> 0);
         server("ZooKeeperClientMetrics").times("ZooKeeperRequestLatencyMs", () -> List.of(store.latencies()));
     }
 

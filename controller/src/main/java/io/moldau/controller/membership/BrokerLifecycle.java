@@ -5,6 +5,7 @@ import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
+import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class BrokerLifecycle {
     private final Map<Feed, Runnable> onFirstRead = new HashMap<>();
     private @Nullable Consumer<Outcome<String>> onClusterId;
 
+    private Consumer<String> onDenied = reason -> {};
     private @Nullable Member member;
 
     /** Counts the beginnings and ends of sessions: a step of an earlier session is not continued. */
@@ -58,6 +60,11 @@ public final class BrokerLifecycle {
         this.store = store;
         this.loop = loop;
         this.random = random;
+    }
+
+    /** Reports each failed authentication and each step that the store denies, which is still repeated. On the loop. */
+    public void listenToDenials(Consumer<String> listener) {
+        onDenied = listener;
     }
 
     /**
@@ -115,6 +122,12 @@ public final class BrokerLifecycle {
     }
 
     private void onSession(SessionEvent event) {
+        if (event instanceof SessionEvent.Authentication result) {
+            if (!result.succeeded()) {
+                onDenied.accept(SessionEvent.Authentication.FAILURE);
+            }
+            return;
+        }
         if (member != null) {
             member.controller().onSession(event);
         }
@@ -189,6 +202,9 @@ public final class BrokerLifecycle {
         } else if (outcome.isDone()) {
             next.run();
             return;
+        }
+        if (outcome instanceof Outcome.Refused<?> refused && refused.reason() == StoreError.DENIED) {
+            onDenied.accept("ZooKeeper denies " + refused.detail());
         }
         LOG.warn("cannot join the cluster yet, tries again: {}", outcome);
         loop.schedule(RETRY_MS, () -> {

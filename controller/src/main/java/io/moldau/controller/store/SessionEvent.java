@@ -19,4 +19,11 @@ public sealed interface SessionEvent {
      * cannot reach the store abandons the session by itself, so that the next session may still find those nodes.
      */
     record Lost() implements SessionEvent {}
+
+    /** A connection has completed SASL. After a failure the store abandons the session, and tries a new one. */
+    record Authentication(boolean succeeded) implements SessionEvent {
+        /** Explains a failure to the operator. */
+        public static final String FAILURE =
+                "authentication with ZooKeeper failed: check the JAAS section Client, and that the ensemble offers SASL";
+    }
 }

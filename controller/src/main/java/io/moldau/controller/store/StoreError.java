@@ -14,7 +14,9 @@ public enum StoreError {
     SESSION_EXPIRED,
     /** The connection broke before the answer arrived: it is unknown whether a write took effect. */
     CONNECTION_LOSS,
-    /** Anything else: permissions, limits, a closed store, a malformed node. */
+    /** This client has not authenticated, or the ACLs of the node do not admit it. */
+    DENIED,
+    /** Anything else: limits, a closed store, a malformed node. */
     FAILED;
 
     /** Whether the same read may succeed later although nothing changes in the store. */

@@ -10,7 +10,9 @@ public final class StoreMetrics {
     public enum SessionCount {
         CONNECTED,
         DISCONNECTED,
-        EXPIRED
+        EXPIRED,
+        AUTHENTICATED,
+        AUTHENTICATION_FAILED
     }
 
     private final Distribution latencies = new Distribution();
@@ -31,6 +33,10 @@ public final class StoreMetrics {
     }
 
     void onSession(SessionEvent event) {
+        if (event instanceof SessionEvent.Authentication result) {
+            sessions.increment(result.succeeded() ? SessionCount.AUTHENTICATED : SessionCount.AUTHENTICATION_FAILED);
+            return;
+        }
         connected = event instanceof SessionEvent.Established || event instanceof SessionEvent.Resumed;
         if (connected) {
             sessions.increment(SessionCount.CONNECTED);

@@ -3,9 +3,13 @@ package io.moldau.controller.store;
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The paths of nodes: those of a ZooKeeper-mode Kafka cluster, below the chroot of the store. */
 public final class StorePaths {
+
+    /** Consumers before Kafka 0.9 wrote below this node, so it has no ACLs. */
+    public static final String CONSUMERS = "/consumers";
 
     public static final String CLUSTER_ID = "/cluster/id";
     public static final String CONTROLLER = "/controller";
@@ -24,7 +28,7 @@ public final class StorePaths {
 
     /** Every node that must exist before all others, parents first. */
     static final List<String> PERSISTENT = List.of(
-            "/consumers",
+            CONSUMERS,
             "/cluster",
             "/brokers",
             BROKER_IDS,
@@ -79,6 +83,15 @@ public final class StorePaths {
     public static boolean isPartitionState(String path) {
         // A topic may have the name "state", but no name has a slash.
         return path.startsWith(TOPICS + "/") && path.contains("/partitions/") && path.endsWith("/state");
+    }
+
+    /** Whether a node may hold credentials or passwords. */
+    public static boolean isSensitive(String path) {
+        return Stream.of(
+                        configs(ConfigEntity.Kind.USERS),
+                        configs(ConfigEntity.Kind.BROKERS),
+                        "/delegation_token/tokens")
+                .anyMatch(path::startsWith);
     }
 
     /** The node that marks a topic for deletion. */

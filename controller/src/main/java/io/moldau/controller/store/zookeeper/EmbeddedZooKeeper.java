@@ -10,8 +10,13 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
+import java.util.UUID;
 import org.apache.zookeeper.server.embedded.ExitHandler;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 import org.slf4j.Logger;
@@ -39,11 +44,16 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
      */
     private static final String SETTINGS_PREFIX = "zookeeper.configuration";
 
+    /** Exists while the server runs: a line with its address and, if it is private, one with its secret. */
+    private static final String ACCESS = "access";
+
+    private final Path directory;
     private final ZooKeeperServerEmbedded server;
     private final String connectString;
     private final FileChannel lock;
 
-    private EmbeddedZooKeeper(ZooKeeperServerEmbedded server, String connectString, FileChannel lock) {
+    private EmbeddedZooKeeper(Path directory, ZooKeeperServerEmbedded server, String connectString, FileChannel lock) {
+        this.directory = directory;
         this.server = server;
         this.connectString = connectString;
         this.lock = lock;
@@ -54,13 +64,18 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
      *
      * @param directory holds the data; created when missing
      * @param port to listen on; 0 for any that is free
+     * @param isPrivate whether only the user of this process may read the directory and send requests
      * @throws IOException if the port is taken, or the directory cannot be used or has a server already
      */
-    public static EmbeddedZooKeeper start(Path directory, int port) throws IOException {
+    public static EmbeddedZooKeeper start(Path directory, int port, boolean isPrivate) throws IOException {
         Files.createDirectories(directory);
+        if (isPrivate) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            EmbeddedSecret.install();
+        }
         FileChannel lock = lock(directory);
         try {
-            return start(directory, port, lock);
+            return start(directory, port, isPrivate, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -85,22 +100,57 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                 "another broker runs an embedded ZooKeeper in " + directory + ": stop it, or use another directory");
     }
 
-    private static EmbeddedZooKeeper start(Path directory, int port, FileChannel lock) throws IOException {
+    private static EmbeddedZooKeeper start(Path directory, int port, boolean isPrivate, FileChannel lock)
+            throws IOException {
         deleteOldSettings(directory);
         requireFree(port);
         try {
             ZooKeeperServerEmbedded server = ZooKeeperServerEmbedded.builder()
                     .baseDir(directory)
-                    .configuration(settings(directory, port))
+                    .configuration(settings(directory, port, isPrivate))
                     .exitHandler(ExitHandler.LOG_ONLY)
                     .build();
             server.start(START_TIMEOUT_MS);
-            EmbeddedZooKeeper started = new EmbeddedZooKeeper(server, server.getConnectionString(), lock);
-            LOG.info("embedded ZooKeeper serves {} from {}", started.connectString, directory);
+            EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, server, server.getConnectionString(), lock);
+            started.publishAccess(isPrivate);
+            LOG.info(
+                    "embedded ZooKeeper serves {} from {} to {}",
+                    started.connectString,
+                    directory,
+                    isPrivate ? "this user" : "every user of this machine");
             return started;
         } catch (Exception e) {
             throw new IOException("embedded ZooKeeper cannot start on " + HOST + ":" + port + " in " + directory, e);
         }
+    }
+
+    private void publishAccess(boolean isPrivate) throws IOException {
+        List<String> lines = new ArrayList<>(List.of(connectString));
+        if (isPrivate) {
+            String secret = UUID.randomUUID().toString();
+            EmbeddedSecret.remember(address(), secret);
+            lines.add(secret);
+        }
+        // A new file: another user may still have the one of a server open that was not private.
+        Files.move(
+                Files.write(Files.createTempFile(directory, ACCESS, null), lines),
+                directory.resolve(ACCESS),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * The server that another process runs in a directory.
+     *
+     * @throws IOException if none runs there, or it belongs to another user
+     */
+    public static ZkEnsemble find(Path directory) throws IOException {
+        List<String> lines = Files.readAllLines(directory.resolve(ACCESS));
+        if (lines.isEmpty()) {
+            throw new IOException(directory.resolve(ACCESS) + " is empty");
+        }
+        ZkAddress address = ZkAddress.parse(lines.get(0));
+        lines.stream().skip(1).forEach(secret -> EmbeddedSecret.remember(address, secret));
+        return ZkEnsemble.embedded(address);
     }
 
     /** The server itself would only log that its port is taken, and the caller would wait until the timeout. */
@@ -113,7 +163,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         }
     }
 
-    private static Properties settings(Path directory, int port) {
+    private static Properties settings(Path directory, int port, boolean isPrivate) {
         Properties settings = new Properties();
         settings.setProperty(
                 "dataDir", directory.resolve("data").toAbsolutePath().toString());
@@ -123,7 +173,9 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         settings.setProperty("minSessionTimeout", "1000");
         settings.setProperty("maxSessionTimeout", "60000");
         settings.setProperty("maxClientCnxns", "0");
-        settings.setProperty("admin.enableServer", "false");
+        settings.setProperty("admin.enableServer", "false"); // CVE-2024-51504
+        settings.setProperty("enforce.auth.enabled", Boolean.toString(isPrivate));
+        settings.setProperty("enforce.auth.schemes", EmbeddedSecret.SCHEME);
         settings.setProperty("audit.enable", "false");
         // The log is preallocated in steps of this many KiB; 64 MiB, the usual step, is more than a small cluster's
         // tree.
@@ -151,10 +203,11 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        try {
-            lock.close();
+        EmbeddedSecret.forget(address());
+        try (lock) {
+            Files.deleteIfExists(directory.resolve(ACCESS));
         } catch (IOException e) {
-            LOG.warn("cannot release the lock of the embedded ZooKeeper", e);
+            LOG.warn("cannot release the directory of the embedded ZooKeeper", e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.controller.store.zookeeper;
 
+import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreError;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -20,7 +21,8 @@ final class ZkErrors {
             case NODEEXISTS -> StoreError.NODE_EXISTS;
             case BADVERSION -> StoreError.BAD_VERSION;
             case NOTEMPTY -> StoreError.NOT_EMPTY;
-            case SESSIONEXPIRED, SESSIONMOVED, SESSIONCLOSEDREQUIRESASLAUTH -> StoreError.SESSION_EXPIRED;
+            case SESSIONEXPIRED, SESSIONMOVED, AUTHFAILED -> StoreError.SESSION_EXPIRED;
+            case NOAUTH, INVALIDACL, SESSIONCLOSEDREQUIRESASLAUTH -> StoreError.DENIED;
             case CONNECTIONLOSS, OPERATIONTIMEOUT, REQUESTTIMEOUT -> StoreError.CONNECTION_LOSS;
             default -> StoreError.FAILED;
         };
@@ -34,6 +36,17 @@ final class ZkErrors {
     /** A short text for a log line: ZooKeeper's own name of the code. */
     static String describe(String operation, String path, int resultCode) {
         Code code = Code.get(resultCode);
-        return operation + " " + path + ": " + (code == null ? "code " + resultCode : code.name());
+        return operation + " " + path + ": " + (code == null ? "code " + resultCode : code.name() + meaning(code));
+    }
+
+    private static String meaning(Code code) {
+        return switch (code) {
+            case NOAUTH ->
+                " (the ACLs in ZooKeeper do not admit this client: it needs the SASL user or the certificate name of the brokers)";
+            case INVALIDACL -> " (ACLs need an identity, and ZooKeeper has accepted none from this client)";
+            case SESSIONCLOSEDREQUIRESASLAUTH -> " (ZooKeeper admits only clients that authenticate)";
+            case AUTHFAILED -> " (" + SessionEvent.Authentication.FAILURE + ")";
+            default -> "";
+        };
     }
 }

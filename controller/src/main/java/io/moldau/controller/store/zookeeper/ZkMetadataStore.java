@@ -8,9 +8,13 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Loop;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -20,9 +24,14 @@ import org.apache.curator.framework.api.CuratorWatcher;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.api.transaction.CuratorTransactionResult;
 import org.apache.curator.framework.api.transaction.TransactionOp;
+import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -34,27 +43,60 @@ import org.apache.zookeeper.data.Stat;
  */
 public final class ZkMetadataStore implements MetadataStore {
 
+    private static final long AUTHENTICATION_RETRY_MS = 1_000;
+
     private final Loop loop;
+    private final ZkEnsemble ensemble;
     private final ZkAddress address;
     private final CuratorFramework client;
+    /** How many clients of ZooKeeper Curator has made, one for each session. */
+    private final AtomicInteger connections = new AtomicInteger();
+
     private volatile ZkSession session;
 
     /**
      * @param sessionTimeoutMs ZooKeeper ends the session when it receives nothing from this broker for this long
      * @param connectionTimeoutMs a request fails when there is no connection for this long
      */
-    public ZkMetadataStore(Loop loop, ZkAddress address, int sessionTimeoutMs, int connectionTimeoutMs) {
+    public ZkMetadataStore(Loop loop, ZkEnsemble ensemble, int sessionTimeoutMs, int connectionTimeoutMs) {
         this.loop = loop;
-        this.address = address;
+        this.ensemble = ensemble;
+        this.address = ensemble.address();
         this.session = new ZkSession(loop, event -> {});
         this.client = CuratorFrameworkFactory.builder()
                 .connectString(address.servers())
                 .sessionTimeoutMs(sessionTimeoutMs)
                 .connectionTimeoutMs(connectionTimeoutMs)
                 .retryPolicy((retryCount, elapsedTimeMs, sleeper) -> false)
+                .zookeeperFactory((servers, timeoutMs, watcher, readOnly) -> connect(timeoutMs, watcher))
                 .ensembleTracker(false)
                 .dontUseContainerParents()
                 .build();
+    }
+
+    private ZooKeeper connect(int sessionTimeoutMs, Watcher curator) throws IOException {
+        int connection = connections.incrementAndGet();
+        return ensemble.connect(sessionTimeoutMs, event -> {
+            curator.process(event);
+            if (event.getState() == KeeperState.SaslAuthenticated) {
+                session.onAuthentication(true);
+            } else if (event.getState() == KeeperState.AuthFailed) {
+                session.onAuthentication(false);
+                replaceLater(connection, curator);
+            }
+        });
+    }
+
+    /**
+     * ZooKeeper's client never authenticates again after a failure, and Curator replaces it only when it has expired.
+     */
+    private void replaceLater(int connection, Watcher curator) {
+        CompletableFuture.delayedExecutor(AUTHENTICATION_RETRY_MS, TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (connections.get() == connection && client.getState() == CuratorFrameworkState.STARTED) {
+                        curator.process(new WatchedEvent(EventType.None, KeeperState.Expired, null));
+                    }
+                });
     }
 
     @Override
@@ -174,7 +216,10 @@ public final class ZkMetadataStore implements MetadataStore {
                         "create",
                         created,
                         outcome -> {},
-                        () -> client.create().inBackground(ignored).forPath(created, StoreOp.NO_DATA));
+                        () -> client.create()
+                                .withACL(ensemble.aclsOf("/"))
+                                .inBackground(ignored)
+                                .forPath(created, StoreOp.NO_DATA));
             }
         }
     }
@@ -225,8 +270,10 @@ public final class ZkMetadataStore implements MetadataStore {
         for (StoreOp op : ops) {
             String path = rooted(op.path());
             if (op instanceof StoreOp.Create create) {
-                curatorOps.add(
-                        factory.create().withMode(mode(create.lifetime())).forPath(path, create.data()));
+                curatorOps.add(factory.create()
+                        .withMode(mode(create.lifetime()))
+                        .withACL(ensemble.aclsOf(op.path()))
+                        .forPath(path, create.data()));
             } else if (op instanceof StoreOp.SetData set) {
                 curatorOps.add(
                         factory.setData().withVersion(set.expectedVersion()).forPath(path, set.data()));

@@ -39,6 +39,14 @@ final class ZkSession implements ConnectionStateListener {
         loop.execute(() -> onState(state, id));
     }
 
+    /** On a thread of ZooKeeper's client. */
+    void onAuthentication(boolean succeeded) {
+        if (!succeeded) {
+            LOG.error(SessionEvent.Authentication.FAILURE);
+        }
+        loop.execute(() -> listener.accept(new SessionEvent.Authentication(succeeded)));
+    }
+
     private static long currentSessionId(CuratorFramework client) {
         try {
             return client.getZookeeperClient().getZooKeeper().getSessionId();

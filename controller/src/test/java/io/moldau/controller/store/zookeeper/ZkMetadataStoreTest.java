@@ -43,7 +43,7 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
 
     @BeforeAll
     static void startServer() throws IOException {
-        server = EmbeddedZooKeeper.start(directory, 0);
+        server = EmbeddedZooKeeper.start(directory, 0, false);
         loops = new NettyLoopGroup("test", 1, (where, cause) -> FAULTS.add(cause));
     }
 
@@ -70,7 +70,7 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
     }
 
     private static ZkMetadataStore started(ZkAddress address, List<SessionEvent> seen) {
-        ZkMetadataStore started = new ZkMetadataStore(loop(), address, SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
+        ZkMetadataStore started = new ZkMetadataStore(loop(), ZkEnsemble.embedded(address), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         started.start(seen::add);
         return started;
     }
