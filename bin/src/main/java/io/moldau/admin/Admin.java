@@ -50,6 +50,9 @@ public interface Admin extends AutoCloseable {
     /** The SCRAM credentials of the cluster's users; usable until this client is closed. */
     UserAdmin users();
 
+    /** The cluster's delegation tokens; usable until this client is closed. */
+    TokenAdmin tokens();
+
     /** The cluster's coordinators; usable until this client is closed. */
     CoordinatorAdmin coordinators();
 

@@ -201,6 +201,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public TokenAdmin tokens() {
+        return new ClusterTokens(router);
+    }
+
+    @Override
     public CoordinatorAdmin coordinators() {
         return new ClusterCoordinators(router);
     }

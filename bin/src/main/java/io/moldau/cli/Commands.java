@@ -22,6 +22,7 @@ import io.moldau.cli.kafka.KafkaConsoleConsumer;
 import io.moldau.cli.kafka.KafkaConsoleProducer;
 import io.moldau.cli.kafka.KafkaConsumerGroups;
 import io.moldau.cli.kafka.KafkaConsumerPerfTest;
+import io.moldau.cli.kafka.KafkaDelegationTokens;
 import io.moldau.cli.kafka.KafkaDeleteRecords;
 import io.moldau.cli.kafka.KafkaDumpLog;
 import io.moldau.cli.kafka.KafkaGetOffsets;
@@ -209,6 +210,7 @@ final class Commands {
                 .add("kafka-cluster", "", c -> new KafkaCluster(c, admins))
                 .add("kafka-configs", "", c -> new KafkaConfigs(c, admins))
                 .add("kafka-consumer-groups", "", c -> new KafkaConsumerGroups(c, admins))
+                .add("kafka-delegation-tokens", "", c -> new KafkaDelegationTokens(c, admins))
                 .add("kafka-delete-records", "", c -> new KafkaDeleteRecords(c, admins))
                 .add("kafka-get-offsets", "", c -> new KafkaGetOffsets(c, admins))
                 .add("kafka-broker-api-versions", "", c -> new KafkaBrokerApiVersions(c, admins))

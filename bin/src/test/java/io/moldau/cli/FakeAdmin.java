@@ -15,6 +15,7 @@ import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.Probe;
 import io.moldau.admin.ProbeAdmin;
 import io.moldau.admin.QuotaAdmin;
+import io.moldau.admin.TokenAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.TransactionAdmin;
@@ -126,6 +127,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public UserAdmin users() {
         return users;
+    }
+
+    @Override
+    public TokenAdmin tokens() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

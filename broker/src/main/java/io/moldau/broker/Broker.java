@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.coordinator.Coordinators;
@@ -38,7 +37,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +70,6 @@ public final class Broker {
     private final MetadataCache metadata;
     private final Registration registration;
     private final ControlPlane control;
-    private final @Nullable AclFeed acls;
     private final SocketServer server;
     private final Monitoring monitoring;
 
@@ -138,7 +135,6 @@ public final class Broker {
         this.replicas = new Replicas(
                 logs, partitions, new TopicConfigReads(feed, configs.topics()), configs.topics()::of, ports.home());
         this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, replicas);
-        this.acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
         FetchSessionCache sessions = new FetchSessionCache(
                 ports.networkLoops(),
                 config.network().maxFetchSessions(),
@@ -159,14 +155,14 @@ public final class Broker {
                 sessions,
                 groups,
                 transactions,
-                control,
-                acls);
+                control);
         this.server = new SocketServer(
                 config.network(),
                 ports.transport(),
                 ports.networkLoops(),
                 ports.clock(),
-                new RequestDispatcher(handlers.all(), transactions.placement()::features, ports.heapBytes(), acls),
+                new RequestDispatcher(
+                        handlers.all(), transactions.placement()::features, ports.heapBytes(), security.acls()),
                 ports.heapBytes());
         this.monitoring = Monitoring.of(
                 id,
@@ -228,14 +224,6 @@ public final class Broker {
     /** What this broker does. */
     public Monitoring monitoring() {
         return monitoring;
-    }
-
-    /** Reads all ACLs before anything opens; on the home loop. */
-    CompletableFuture<Broker> readAcls() {
-        AclFeed feed = acls;
-        return feed == null
-                ? CompletableFuture.completedFuture(this)
-                : Steps.call(done -> membership.follow(feed, () -> done.accept(this, null)));
     }
 
     /** Opens the logs, then the listeners, then joins the cluster; on the home loop. */

@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.DeleteRecordsHandler;
 import io.moldau.broker.api.DescribeLogDirsHandler;
@@ -68,7 +67,6 @@ import io.moldau.protocol.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The handlers of every API that this broker offers. */
 record Handlers(
@@ -85,8 +83,7 @@ record Handlers(
         FetchSessionCache sessions,
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
-        ControlPlane control,
-        @Nullable AclFeed acls) {
+        ControlPlane control) {
 
     List<ApiHandler<?>> all() {
         // All handlers share one, so that its bound on topics being created holds for the whole broker.
@@ -161,6 +158,7 @@ record Handlers(
         ScramUsers users = new ScramUsers(ports.store(), ports.home(), configs.stored());
         handlers.add(new DescribeUserScramCredentialsHandler(users));
         handlers.add(new AlterUserScramCredentialsHandler(users));
+        handlers.addAll(security.tokenHandlers());
         return handlers;
     }
 
@@ -170,13 +168,14 @@ record Handlers(
 
     private List<ApiHandler<?>> ofAcls() {
         return List.of(
-                new DescribeAclsHandler(acls),
-                new CreateAclsHandler(acls, ports.home()),
-                new DeleteAclsHandler(acls, ports.home()));
+                new DescribeAclsHandler(security.acls()),
+                new CreateAclsHandler(security.acls(), ports.home()),
+                new DeleteAclsHandler(security.acls(), ports.home()));
     }
 
     private AutoCreation creation() {
-        TopicWriter writer = acls == null ? null : new TopicWriter(ports.store(), ports.home(), ports.random());
+        TopicWriter writer =
+                security.acls() == null ? null : new TopicWriter(ports.store(), ports.home(), ports.random());
         return new AutoCreation(
                 config.topicCreation(), control.controller(), control.forwarder(), metadata::image, writer);
     }

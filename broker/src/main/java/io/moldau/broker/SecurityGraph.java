@@ -1,25 +1,57 @@
 package io.moldau.broker;
 
+import io.moldau.broker.acl.AclFeed;
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.security.TokenGuard;
 import io.moldau.broker.authentication.Listeners;
 import io.moldau.broker.credentials.StoredCredentials;
+import io.moldau.broker.credentials.TokenFeed;
+import io.moldau.broker.credentials.TokenWriter;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.TokenConfig;
+import io.moldau.controller.membership.BrokerLifecycle;
+import io.moldau.controller.membership.Feed;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The part of a broker's graph that knows who its clients are. It is complete before a listener opens. */
-record SecurityGraph(Listeners listeners) {
+/**
+ * The part of a broker's graph that knows who its clients are and what they may do. It is complete before a listener
+ * opens.
+ *
+ * @param acls null without an authorizer
+ */
+record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> tokenHandlers) {
 
-    /** Loads certificates and credentials, and keeps them current; on the home loop. */
-    static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports) {
+    /** Loads certificates, credentials and ACLs, and keeps them current; on the home loop. */
+    static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
         BrokerConfig config = configs.broker().get();
-        StoredCredentials credentials = new StoredCredentials(configs.stored());
+        AclFeed acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
+        TokenConfig tokenConfig = TokenConfig.of(config.settings());
+        TokenFeed tokens = new TokenFeed(ports.store(), tokenConfig);
+        TokenWriter writer =
+                new TokenWriter(tokenConfig, tokens, ports.store(), ports.home(), ports.clock(), ports.random());
+        List<Feed> feeds = new ArrayList<>(acls == null ? List.of() : List.of(acls));
+        if (tokenConfig.isEnabled()) {
+            feeds.add(tokens);
+            writer.scheduleDeletions();
+        }
+        StoredCredentials credentials = new StoredCredentials(configs.stored(), tokens, ports.clock());
         return Steps.block(
                         ports.background(),
                         ports.home(),
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
-                .thenApply(listeners -> {
+                .thenCombine(read(feeds, membership), (listeners, read) -> {
                     Runnable reload = listeners.keepCurrent(configs.broker(), ports.background(), ports.home());
                     configs.broker().listen(changed -> reload.run());
-                    return new SecurityGraph(listeners);
+                    return new SecurityGraph(listeners, acls, TokenGuard.handlers(tokenConfig, tokens, writer));
                 });
+    }
+
+    private static CompletableFuture<Void> read(List<Feed> feeds, BrokerLifecycle membership) {
+        return CompletableFuture.allOf(feeds.stream()
+                .map(feed -> Steps.call(done -> membership.follow(feed, () -> done.accept(true, null))))
+                .toArray(CompletableFuture<?>[]::new));
     }
 }

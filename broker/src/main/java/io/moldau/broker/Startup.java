@@ -34,10 +34,8 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> start() {
-        CompletableFuture<Broker> started = clusterId()
-                .thenCompose(this::identify)
-                .thenCompose(Broker::readAcls)
-                .thenCompose(Broker::open);
+        CompletableFuture<Broker> started =
+                clusterId().thenCompose(this::identify).thenCompose(Broker::open);
         // A broker that has started keeps trying instead.
         membership.listenToDenials(reason -> started.completeExceptionally(new StartupException(reason)));
         return started;
@@ -83,12 +81,13 @@ final class Startup {
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         return Steps.<Boolean>call(done -> membership.follow(feed, () -> done.accept(true, null)))
                 .thenApply(known -> Configs.of(brokerId, config, stored))
-                .thenCompose(configs -> SecurityGraph.open(configs, ports).thenApply(security -> {
-                    Broker broker =
-                            new Broker(brokerId, clusterId, configs, security, feed, ports, storeMetrics, membership);
-                    created.accept(broker);
-                    return broker;
-                }));
+                .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
+                        .thenApply(security -> {
+                            Broker broker = new Broker(
+                                    brokerId, clusterId, configs, security, feed, ports, storeMetrics, membership);
+                            created.accept(broker);
+                            return broker;
+                        }));
     }
 
     private CompletableFuture<Integer> brokerId(BrokerIdentity identity) {

@@ -1,5 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.acl.AclFeed;
+import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.quota.StoredQuotas;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,12 @@ public final class ServedHandlers {
 
     /** @param identity of the client, which uses SASL unless it is anonymous */
     public ServedHandlers(ManualScheduler scheduler, Identity identity, ApiHandler<?>... handlers) {
+        this(scheduler, identity, null, List.of(handlers));
+    }
+
+    /** @param acls null without an authorizer */
+    public ServedHandlers(
+            ManualScheduler scheduler, Identity identity, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) {
         boolean isAnonymous = identity.equals(Identity.ANONYMOUS);
         this.scheduler = scheduler;
         this.client = scheduler.loop("client");
@@ -81,7 +90,14 @@ public final class ServedHandlers {
                 transport,
                 List.of(network),
                 scheduler.clock(),
-                new RequestDispatcher(List.of(handlers), () -> FinalizedFeatures.UNKNOWN, HEAP_BYTES),
+                new RequestDispatcher(
+                        isAnonymous
+                                ? handlers
+                                : Stream.concat(handlers.stream(), RefusedApi.all().stream())
+                                        .toList(),
+                        () -> FinalizedFeatures.UNKNOWN,
+                        HEAP_BYTES,
+                        acls),
                 HEAP_BYTES);
         server.start(Map.of("SASL_PLAINTEXT", FakeSasl.listener(Map.of("user", identity), 0, scheduler.background())));
         List<RpcChannel> opened = new ArrayList<>();

@@ -23,6 +23,9 @@ public final class StorePaths {
     public static final String LOG_DIR_EVENTS = "/log_dir_event_notification";
     public static final String CONFIG_CHANGES = "/config/changes";
     public static final String PRODUCER_ID_BLOCK = "/latest_producer_id_block";
+    public static final String TOKEN_ROOT = "/delegation_token";
+    public static final String TOKENS = TOKEN_ROOT + "/tokens";
+    public static final String TOKEN_CHANGES = TOKEN_ROOT + "/token_changes";
 
     private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,8}");
 
@@ -87,10 +90,7 @@ public final class StorePaths {
 
     /** Whether a node may hold credentials or passwords. */
     public static boolean isSensitive(String path) {
-        return Stream.of(
-                        configs(ConfigEntity.Kind.USERS),
-                        configs(ConfigEntity.Kind.BROKERS),
-                        "/delegation_token/tokens")
+        return Stream.of(configs(ConfigEntity.Kind.USERS), configs(ConfigEntity.Kind.BROKERS), TOKENS)
                 .anyMatch(path::startsWith);
     }
 
@@ -101,6 +101,10 @@ public final class StorePaths {
 
     public static String config(ConfigEntity entity) {
         return "/config/" + entity.path();
+    }
+
+    public static String token(String id) {
+        return TOKENS + "/" + id;
     }
 
     /** The parent of all entities of a kind. */

@@ -5,10 +5,6 @@ import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
-import io.moldau.protocol.message.CreateDelegationTokenResponse;
-import io.moldau.protocol.message.DescribeDelegationTokenResponse;
-import io.moldau.protocol.message.ExpireDelegationTokenResponse;
-import io.moldau.protocol.message.RenewDelegationTokenResponse;
 import io.moldau.protocol.message.SaslAuthenticateResponse;
 import io.moldau.protocol.message.SaslHandshakeResponse;
 import java.util.List;
@@ -30,9 +26,9 @@ public final class RefusedApi<Q extends ApiMessage> implements ApiHandler<Q> {
         this.refusal = refusal;
     }
 
-    /** The refused APIs: of delegation tokens. */
+    /** The refused APIs: of SASL, on a listener without it. */
     public static List<ApiHandler<?>> all() {
-        short noTokens = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
+
         return List.of(
                 new RefusedApi<>(
                         ApiKey.SASL_HANDSHAKE,
@@ -42,26 +38,6 @@ public final class RefusedApi<Q extends ApiMessage> implements ApiHandler<Q> {
                         request -> SaslAuthenticateResponse.builder()
                                 .errorCode(ErrorCode.ILLEGAL_SASL_STATE.code())
                                 .errorMessage("this listener does not use SASL")
-                                .build()),
-                new RefusedApi<>(
-                        ApiKey.CREATE_DELEGATION_TOKEN,
-                        request -> CreateDelegationTokenResponse.builder()
-                                .errorCode(noTokens)
-                                .build()),
-                new RefusedApi<>(
-                        ApiKey.RENEW_DELEGATION_TOKEN,
-                        request -> RenewDelegationTokenResponse.builder()
-                                .errorCode(noTokens)
-                                .build()),
-                new RefusedApi<>(
-                        ApiKey.EXPIRE_DELEGATION_TOKEN,
-                        request -> ExpireDelegationTokenResponse.builder()
-                                .errorCode(noTokens)
-                                .build()),
-                new RefusedApi<>(
-                        ApiKey.DESCRIBE_DELEGATION_TOKEN,
-                        request -> DescribeDelegationTokenResponse.builder()
-                                .errorCode(noTokens)
                                 .build()));
     }
 

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.credentials.StoredCredentials;
+import io.moldau.broker.credentials.TokenFeed;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.config.TokenConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.StoreFixture;
@@ -34,7 +36,8 @@ class ScramHandlersTest extends StoreFixture {
     private static final String STORED = "salt=c2FsdA==,stored_key=a2V5,server_key=a2V5,iterations=";
 
     private final StoredConfigs configs = new StoredConfigs(loop);
-    private final StoredCredentials known = new StoredCredentials(configs);
+    private final StoredCredentials known =
+            new StoredCredentials(configs, new TokenFeed(store, new TokenConfig("", 1, 1, 1)), scheduler.clock());
     private final ScramUsers users = new ScramUsers(store, loop, configs);
     private final ServedHandlers served = new ServedHandlers(
             scheduler, new AlterUserScramCredentialsHandler(users), new DescribeUserScramCredentialsHandler(users));

@@ -70,7 +70,8 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
     }
 
     private static ZkMetadataStore started(ZkAddress address, List<SessionEvent> seen) {
-        ZkMetadataStore started = new ZkMetadataStore(loop(), ZkEnsemble.embedded(address), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
+        ZkMetadataStore started =
+                new ZkMetadataStore(loop(), ZkEnsemble.embedded(address), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         started.start(seen::add);
         return started;
     }

@@ -1,0 +1,87 @@
+package io.moldau.broker.api.security;
+
+import io.moldau.broker.acl.Permission;
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.credentials.TokenFeed;
+import io.moldau.broker.credentials.TokenWriter;
+import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.CreateDelegationTokenRequest;
+import io.moldau.protocol.message.CreateDelegationTokenResponse;
+import io.moldau.protocol.security.DelegationToken;
+import io.moldau.protocol.security.Principal;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a delegation token for the client or, if an ACL allows it, for another owner (KIP-373). */
+final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationTokenRequest> {
+    private final TokenWriter writer;
+    private final TokenFeed feed;
+
+    CreateDelegationTokenHandler(TokenWriter writer, TokenFeed feed) {
+        this.writer = writer;
+        this.feed = feed;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.CREATE_DELEGATION_TOKEN;
+    }
+
+    @Override
+    public void handle(Request request, CreateDelegationTokenRequest message) {
+        Principal requester = request.identity().principal();
+        String name = message.ownerPrincipalName();
+        Principal owner = name == null || name.isEmpty() ? requester : user(message.ownerPrincipalType(), name);
+        if (!owner.equals(requester) && !request.access().allows(Permission.CREATE_TOKENS, owner.toString())) {
+            throw new ApiException(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
+        }
+        List<Principal> renewers = message.renewers().stream()
+                .map(renewer -> user(renewer.principalType(), renewer.principalName()))
+                .toList();
+        writer.create(owner, requester, renewers, message.maxLifetimeMs(), result -> {
+            DelegationToken token = result.token();
+            request.respond(
+                    token == null ? failure(message, new ApiException(result.error())) : created(request, token));
+        });
+    }
+
+    @Override
+    public CreateDelegationTokenResponse failure(CreateDelegationTokenRequest message, ApiException error) {
+        return CreateDelegationTokenResponse.builder()
+                .errorCode(error.error().code())
+                .issueTimestampMs(-1)
+                .expiryTimestampMs(-1)
+                .maxTimestampMs(-1)
+                .build();
+    }
+
+    private static Principal user(@Nullable String type, String name) {
+        if (!Principal.USER.equals(type)) {
+            throw new ApiException(ErrorCode.INVALID_PRINCIPAL_TYPE);
+        }
+        return Principal.user(name);
+    }
+
+    /** The requester in a response: empty in the versions before KIP-373, which have no field for it. */
+    static Principal requester(Request request, DelegationToken token) {
+        return request.header().apiVersion() < 3 ? new Principal("", "") : token.requester();
+    }
+
+    private CreateDelegationTokenResponse created(Request request, DelegationToken token) {
+        Principal requester = requester(request, token);
+        return CreateDelegationTokenResponse.builder()
+                .principalType(token.owner().type())
+                .principalName(token.owner().name())
+                .tokenRequesterPrincipalType(requester.type())
+                .tokenRequesterPrincipalName(requester.name())
+                .issueTimestampMs(token.issuedMs())
+                .expiryTimestampMs(token.expiryMs())
+                .maxTimestampMs(token.maxMs())
+                .tokenId(token.id())
+                .hmac(feed.hmac(token.id()))
+                .build();
+    }
+}
