@@ -106,7 +106,7 @@ public final class Settings {
     }
 
     /** Whether this key is set for one listener, with its prefix. */
-    boolean isSetFor(String listener, String name) {
+    public boolean isSetFor(String listener, String name) {
         return layers.stream().anyMatch(layer -> layer.values().containsKey(KeyTable.prefixOf(listener) + name));
     }
 

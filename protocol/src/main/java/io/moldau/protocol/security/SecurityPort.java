@@ -2,13 +2,10 @@ package io.moldau.protocol.security;
 
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Background;
-import java.io.IOException;
 import java.util.Map;
 
 /** What TLS and SASL need from the machine: files, identity providers, and threads. Safe from any thread. */
-public interface SecurityPort {
-    /** The content of a key store or trust store. Blocks. */
-    byte[] read(String location) throws IOException;
+public interface SecurityPort extends StoreReader {
 
     /**
      * The enabled mechanisms of a listener, by name. Blocks.

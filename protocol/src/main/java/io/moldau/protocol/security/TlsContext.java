@@ -67,12 +67,12 @@ public final class TlsContext {
      *
      * @throws ConfigException that names the setting or the file that cannot be used
      */
-    public static TlsContext load(SslConfig config, SecurityPort files) {
+    public static TlsContext load(SslConfig config, StoreReader files) {
         return new TlsContext(config, read(config.keyStore(), files), read(config.trustStore(), files));
     }
 
     /** Like {@link #load} with the stores of {@code changed}; returns this context if they hold the same. */
-    public TlsContext reload(SslConfig changed, SecurityPort files) {
+    public TlsContext reload(SslConfig changed, StoreReader files) {
         SslConfig next = config.withStoresOf(changed);
         byte[] keys = read(next.keyStore(), files);
         byte[] trusted = read(next.trustStore(), files);
@@ -81,7 +81,7 @@ public final class TlsContext {
                 : new TlsContext(next, keys, trusted);
     }
 
-    private static byte[] read(Store store, SecurityPort files) {
+    private static byte[] read(Store store, StoreReader files) {
         String location = store.location();
         return location == null ? new byte[0] : checked(store, () -> files.read(location));
     }
@@ -160,6 +160,11 @@ public final class TlsContext {
             }
         }
         return Optional.of(refusal);
+    }
+
+    /** For libraries that create their own engines. */
+    public SSLContext sslContext() {
+        return context;
     }
 
     /** The engine of an accepted connection. */

@@ -58,7 +58,7 @@ final class Jaas {
         String key = ("listener.name." + listener + "." + mechanism + "." + KEY).toLowerCase(Locale.ROOT);
         String text = broker.ofListener(listener, mechanism).findString(KEY);
         if (text != null) {
-            if (broker.entries().stream().anyMatch(entry -> entry.key().name().equals(key))) {
+            if (broker.isSetFor(listener, mechanism.toLowerCase(Locale.ROOT) + "." + KEY)) {
                 return parse(key, text);
             }
             // Kafka ignores it, too: to use it would admit users whom the other brokers refuse.

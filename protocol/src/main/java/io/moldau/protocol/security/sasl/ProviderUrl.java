@@ -2,9 +2,12 @@ package io.moldau.protocol.security.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.config.ClientConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
+import io.moldau.config.SslConfig;
 import io.moldau.protocol.security.AuthenticationException;
+import io.moldau.protocol.security.TlsContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -77,8 +81,12 @@ final class ProviderUrl {
         HttpClient.Builder client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofMillis(connectMs));
-        if (jaas.has(Jaas.OAUTH) && !jaas.prefixed("ssl.", Jaas.OAUTH).isEmpty()) {
-            throw jaas.problem("ssl options are not supported");
+        Map<String, String> options = new HashMap<>(jaas.has(Jaas.OAUTH) ? jaas.options(Jaas.OAUTH) : Map.of());
+        options.keySet().removeIf(name -> !name.startsWith("ssl."));
+        if (!options.isEmpty()) {
+            SslConfig tls = SslConfig.ofClient(ClientConfig.settingsOf(options));
+            client.sslContext(TlsContext.load(tls, store -> Files.readAllBytes(Path.of(store)))
+                    .sslContext());
         }
         return client.build();
     }

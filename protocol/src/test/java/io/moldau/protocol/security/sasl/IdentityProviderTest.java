@@ -9,10 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.Settings;
+import io.moldau.config.SslConfig;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ServerMechanism;
+import io.moldau.protocol.security.TestAuthority;
+import io.moldau.protocol.security.TlsContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -158,6 +163,28 @@ class IdentityProviderTest {
         assertThat(firstMessage(client)).contains("Bearer eyJ9.e30.AA\1");
         Files.writeString(file, "hunter2");
         assertRefused(() -> firstMessage(client)).hasMessageEndingWith("does not contain a JWT");
+    }
+
+    @Test
+    void theSslOptionsOfTheLoginModuleDecideWhichProviderIsTrusted(@TempDir Path directory) throws Exception {
+        TestAuthority authority = new TestAuthority("provider");
+        SslConfig keys = SslConfig.ofClient(ClientConfig.settingsOf(TestAuthority.key(authority.issue("CN=provider"))));
+        Path trusted = Files.writeString(directory.resolve("authority.pem"), authority.certificatePem());
+        String trusting = JAAS.replace(";", " ssl.truststore.type=PEM ssl.truststore.location='" + trusted + "';");
+        HttpsServer secured = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secured.setHttpsConfigurator(new HttpsConfigurator(
+                TlsContext.load(keys, store -> new byte[0]).sslContext()));
+        secured.createContext("/", this::answer);
+        secured.start();
+        try {
+            URI endpoint =
+                    URI.create("https://127.0.0.1:" + secured.getAddress().getPort());
+            assertThat(firstMessage(client(trusting, endpoint))).contains("Bearer opaque");
+            assertThatThrownBy(() -> firstMessage(client(JAAS, endpoint))).isInstanceOf(IOException.class);
+            assertThat(requests).hasSize(1);
+        } finally {
+            secured.stop(0);
+        }
     }
 
     private ClientMechanism client(String jaas, URI endpoint) {
