@@ -7,16 +7,11 @@ public interface ServerMechanism {
     /** Begins the authentication of one client. Does not block. */
     Exchange begin();
 
-    /** Whether {@link Exchange#evaluate} may read files, use the network or compute for long: then no loop calls it. */
-    default boolean mayBlock() {
-        return false;
-    }
-
     /** One authentication. Used by one thread at a time; it may be dropped at any step. */
     @FunctionalInterface
     interface Exchange {
         /**
-         * Evaluates the client's next message, which may be any bytes.
+         * Evaluates the client's next message, which may be any bytes. May block: no loop calls it.
          *
          * @throws AuthenticationException if the client is refused
          */

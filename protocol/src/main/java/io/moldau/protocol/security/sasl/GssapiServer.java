@@ -79,11 +79,6 @@ final class GssapiServer implements ServerMechanism {
     }
 
     @Override
-    public boolean mayBlock() {
-        return true;
-    }
-
-    @Override
     public Exchange begin() {
         return new GssapiExchange();
     }

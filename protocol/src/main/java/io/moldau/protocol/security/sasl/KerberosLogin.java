@@ -1,6 +1,7 @@
 package io.moldau.protocol.security.sasl;
 
 import com.sun.security.auth.module.Krb5LoginModule;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.security.AuthenticationException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -75,7 +76,7 @@ final class KerberosLogin {
             throwIfUnreachable(e);
             Throwable reason =
                     causes(e).filter(GSSException.class::isInstance).findFirst().orElse(e);
-            throw SaslText.failure(SaslText.shown(reason.toString()));
+            throw SaslText.failure(LogSafe.safe(reason.toString()));
         }
     }
 

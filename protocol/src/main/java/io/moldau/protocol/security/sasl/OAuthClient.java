@@ -3,6 +3,7 @@ package io.moldau.protocol.security.sasl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.config.Settings;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.ClientMechanism;
@@ -77,7 +78,7 @@ final class OAuthClient implements ClientMechanism {
             if (challenge.length == 0) {
                 return null;
             }
-            error = SaslText.shown(new String(challenge, UTF_8));
+            error = LogSafe.safe(new String(challenge, UTF_8));
             return OAuthMessage.SEPARATOR.getBytes(UTF_8);
         }
     }

@@ -19,11 +19,6 @@ final class OAuthServer implements ServerMechanism {
     }
 
     @Override
-    public boolean mayBlock() {
-        return true;
-    }
-
-    @Override
     public Exchange begin() {
         return new OAuthExchange();
     }

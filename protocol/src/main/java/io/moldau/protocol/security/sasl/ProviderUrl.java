@@ -6,6 +6,7 @@ import io.moldau.config.ClientConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
 import io.moldau.config.SslConfig;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.TlsContext;
 import java.io.ByteArrayOutputStream;
@@ -138,7 +139,7 @@ final class ProviderUrl {
         try {
             return response.get(timeoutMs, TimeUnit.MILLISECONDS).statusCode();
         } catch (ExecutionException e) {
-            throw new IOException(key + ": " + SaslText.shown(String.valueOf(e.getCause())), e);
+            throw new IOException(key + ": " + LogSafe.safe(String.valueOf(e.getCause())), e);
         } catch (TimeoutException e) {
             throw new IOException(key + ": no complete answer within " + timeoutMs + " ms", e);
         } catch (InterruptedException e) {
@@ -158,7 +159,7 @@ final class ProviderUrl {
 
     /** RFC 6749, section 5.2. The rest of the body may repeat the request with its secret. */
     private static String errorCode(String body) {
-        return members(body).get("error") instanceof String code ? ", " + SaslText.shown(code) : "";
+        return members(body).get("error") instanceof String code ? ", " + LogSafe.safe(code) : "";
     }
 
     /** The members of a JSON object; none for any other text. */

@@ -2,14 +2,13 @@ package io.moldau.protocol.security.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.security.AuthenticationException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /** The text that mechanisms have in common: of their messages, and of their refusals. */
 final class SaslText {
-    private static final int MAX_SHOWN = 300;
-
     private SaslText() {}
 
     static void checkLength(byte[] message, int maxBytes) throws AuthenticationException {
@@ -56,16 +55,11 @@ final class SaslText {
     /** The same with a detail for the log alone, which may contain the peer's text. */
     static AuthenticationException failure(String reason, String detail) {
         return new AuthenticationException(
-                "Authentication failed: " + reason, new AuthenticationException(shown(detail)));
+                "Authentication failed: " + reason, new AuthenticationException(LogSafe.safe(detail)));
     }
 
     /** The log names known users only: an unknown name may be a password in the wrong field. */
     static AuthenticationException wrongCredentials(String user, boolean isKnown) {
         return failure("invalid username or password", isKnown ? "wrong password of " + user : "unknown user or token");
-    }
-
-    /** A peer's text, shortened and reduced to printable ASCII. */
-    static String shown(String text) {
-        return text.substring(0, Math.min(text.length(), MAX_SHOWN)).replaceAll("[^ -~]", "?");
     }
 }

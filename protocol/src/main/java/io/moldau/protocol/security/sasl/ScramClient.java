@@ -2,6 +2,7 @@ package io.moldau.protocol.security.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ScramCredential;
@@ -61,7 +62,7 @@ final class ScramClient implements ClientMechanism {
     private static int iterations(String text) throws AuthenticationException {
         int iterations = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
         if (iterations < ScramMechanism.MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
-            throw SaslText.failure("the broker demands " + SaslText.shown(text) + " iterations; the client accepts "
+            throw SaslText.failure("the broker demands " + LogSafe.safe(text) + " iterations; the client accepts "
                     + ScramMechanism.MIN_ITERATIONS + " to " + MAX_ITERATIONS);
         }
         return iterations;
@@ -79,7 +80,7 @@ final class ScramClient implements ClientMechanism {
             }
             String message = SaslText.decode(challenge, ScramMessage.MAX_BYTES);
             if (message.startsWith("e=")) {
-                throw SaslText.failure("the broker reports " + SaslText.shown(message.substring(2)));
+                throw SaslText.failure("the broker reports " + LogSafe.safe(message.substring(2)));
             }
             if (serverSignature == null) {
                 return clientFinal(message).getBytes(UTF_8);

@@ -40,12 +40,6 @@ final class ScramServer implements ServerMechanism {
         this.secret = secret.getBytes(UTF_8);
     }
 
-    /** The first use of a token derives its keys, which takes milliseconds. */
-    @Override
-    public boolean mayBlock() {
-        return true;
-    }
-
     @Override
     public Exchange begin() {
         return new Exchange() {

@@ -123,7 +123,6 @@ class ScramTest {
         sasl.tokens.put("id", new ScramCredentials.Token(Principal.user("owner"), "hmac", 42));
         ClientMechanism holder = withToken("id", "hmac");
 
-        assertThat(server.mayBlock()).as("no loop derives keys").isTrue();
         assertThat(authenticate(holder, server)).isEqualTo(new Identity(Principal.user("owner"), true, 42));
         assertRefused(() -> authenticate(withToken("id", "guess"), server)).hasMessage(WRONG);
         assertRefused(() -> authenticate(withToken("user", "pencil"), server)).hasMessage(WRONG);
