@@ -8,8 +8,15 @@ import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.PasswordEncoder;
+import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.active.Controller;
+import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.store.ConfigWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The part of a broker's graph that applies dynamic settings: the stored settings, and the
@@ -21,6 +28,28 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
     static Configs of(int brokerId, BrokerConfig properties, StoredConfigs stored) {
         CurrentBrokerConfig broker = new CurrentBrokerConfig(brokerId, properties, stored);
         return new Configs(stored, broker, new TopicConfigs(broker, stored));
+    }
+
+    /** Encrypts anew what this broker has stored under {@code password.encoder.old.secret}; at its start. */
+    CompletableFuture<Configs> reencodePasswords(int brokerId, BrokerPorts ports) {
+        Settings settings = broker.get().settings();
+        if (!settings.isSet("password.encoder.old.secret")) {
+            return CompletableFuture.completedFuture(this);
+        }
+        ConfigEntity own = ConfigEntity.broker(brokerId);
+        return Steps.block(
+                        ports.background(),
+                        ports.home(),
+                        () -> new PasswordEncoder(settings).reencoded(stored.of(own), ports.random()))
+                .thenCompose(replacements -> Steps.<Map<String, String>>ask(done ->
+                        new ConfigWriter(ports.store()).change(own, before -> replaced(before, replacements), done)))
+                .thenApply(written -> this);
+    }
+
+    private static Map<String, String> replaced(Map<String, String> settings, Map<String, String> replacements) {
+        Map<String, String> next = new TreeMap<>(settings);
+        next.replaceAll((name, value) -> replacements.getOrDefault(value, value));
+        return next;
     }
 
     /** Passes the settings of topics and brokers to the controller. Credentials stay out of its image. */

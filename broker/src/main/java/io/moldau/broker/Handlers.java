@@ -53,6 +53,7 @@ import io.moldau.broker.api.security.DescribeAclsHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
+import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.group.GroupShard;
@@ -117,7 +118,13 @@ record Handlers(
 
     private List<ApiHandler<?>> ofCluster(AutoCreation creation) {
         ConfigChanges changes = new ConfigChanges(
-                new ConfigWriter(ports.store()), ports.home(), configs.stored(), configs.broker(), brokerId, metadata);
+                new ConfigWriter(ports.store()),
+                ports.home(),
+                configs.stored(),
+                configs.broker(),
+                brokerId,
+                metadata,
+                new SecurityChanges(security.listeners(), ports.random(), ports.background(), ports.home()));
         Loggers loggers = new Loggers(brokerId, ports.logLevels());
         return List.of(
                 awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),

@@ -80,7 +80,7 @@ final class Startup {
         StoredConfigs stored = new StoredConfigs(ports.home());
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         return Steps.<Boolean>call(done -> membership.follow(feed, () -> done.accept(true, null)))
-                .thenApply(known -> Configs.of(brokerId, config, stored))
+                .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenApply(security -> {
                             Broker broker = new Broker(

@@ -25,16 +25,21 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
 
     /**
      * Why a dynamic setting is refused, with key and value; empty if it is accepted. Moldau accepts every setting that
-     * Kafka accepts, with or without an effect here: plug-ins and Kafka brokers read the same settings.
+     * Kafka accepts and that weakens no protection, with or without an effect here: plug-ins and Kafka brokers read the
+     * same settings.
      *
      * @param forAll whether the setting is for all brokers
      */
     public static Optional<String> problemOf(String name, String value, boolean forAll) {
         ConfigKey key = KeyTable.broker().find(name);
-        return key != null && key.sensitive()
-                ? Optional.of(name + ": Kafka stores passwords encrypted, and Moldau cannot do that yet; set it in the"
-                        + " broker's properties file")
-                : settingProblem(name, value, forAll);
+        if (name.endsWith("sasl.jaas.config")) {
+            // CVE-2025-27819
+            return Optional.of(name + ": no client may choose login modules; set it in the broker's properties file");
+        } else if (key != null && name.startsWith("ssl.") && key.effect() == KeyEffect.AT_ONCE) {
+            return Optional.of(name + ": changes for one listener at a time, as listener.name.<listener>." + name);
+        }
+        return settingProblem(name, value, forAll)
+                .or(() -> Optional.ofNullable(key).flatMap(known -> known.refusal(value)));
     }
 
     private static Optional<String> settingProblem(String name, String value, boolean forAll) {

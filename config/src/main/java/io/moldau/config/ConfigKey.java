@@ -3,6 +3,7 @@ package io.moldau.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,13 @@ public record ConfigKey(
     /** Whether {@code text}, which is valid, equals the default. */
     boolean isDefault(String text) {
         return defaultValue == null ? text.isBlank() : type.parse(text).equals(type.parse(defaultValue));
+    }
+
+    /** Why this valid value is refused: it asks for a protection that Moldau lacks. Empty if it does not. */
+    Optional<String> refusal(String text) {
+        return effect == KeyEffect.REFUSED && !isDefault(text)
+                ? Optional.of(show(text) + ": " + doc)
+                : Optional.empty();
     }
 
     /** This key's value in stored settings, which may not be validated; null if it is missing or invalid. */

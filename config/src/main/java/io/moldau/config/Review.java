@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,6 +14,9 @@ import java.util.regex.Pattern;
  * that builds the configuration.
  */
 final class Review {
+
+    /** A file that serves kcat as well has these beside the keys of Java clients. */
+    private static final Set<String> LIBRDKAFKA_KEYS = Set.of("ssl.ca.location", "sasl.username", "sasl.password");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
@@ -61,8 +65,9 @@ final class Review {
                 return;
             }
             check(key, value);
-            if (key.effect() == KeyEffect.REFUSED && !key.isDefault(value)) {
-                problem(key.show(value) + ": " + key.doc() + "; remove the key to start without it");
+            Optional<String> refusal = key.refusal(value);
+            if (refusal.isPresent()) {
+                problem(refusal.get() + "; remove the key to start without it");
             } else if (key.scope() == UpdateScope.RUNTIME_ONLY) {
                 warning(name + " is set at run time only, and has no effect in the properties file");
             } else if (!key.isEffective()) {
@@ -85,7 +90,7 @@ final class Review {
             warning(name + " is a key of topics and has no effect on a broker" + brokerWide(name));
         } else if (table == KeyTable.broker() && name.startsWith("authorizer.zookeeper.")) {
             warning(name + " has no effect: the authorizer uses the broker's connection to ZooKeeper");
-        } else {
+        } else if (table == KeyTable.broker() || !LIBRDKAFKA_KEYS.contains(name)) {
             // Producers and consumers often share a file.
             Optional<String> meant = KeyTable.isKnown(name) ? Optional.empty() : table.nearest(name);
             meant.ifPresentOrElse(

@@ -110,6 +110,19 @@ public final class Settings {
         return layers.stream().anyMatch(layer -> layer.values().containsKey(KeyTable.prefixOf(listener) + name));
     }
 
+    /**
+     * Refuses the protections that Moldau lacks, in whichever source they are set: a Kafka broker may have stored them.
+     *
+     * @throws ConfigException that names them
+     */
+    public void requireSupported() {
+        Review review = new Review();
+        layers.forEach(layer -> layer.values()
+                .forEach((name, value) ->
+                        table.findOrUnknown(name).refusal(value).ifPresent(review::problem)));
+        review.throwIfRefused();
+    }
+
     /** The values set by the strongest source: a topic's overrides, a broker's properties. Without defaults. */
     public Map<String, String> explicit() {
         return layers.get(0).values();

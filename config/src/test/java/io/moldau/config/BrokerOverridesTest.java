@@ -117,8 +117,10 @@ class BrokerOverridesTest {
             num.io.threads                    | 7    | true  |
             num.io.threads                    | 0    | true  | num.io.threads=0: must be at least 1
             my.plugin.colour                  | red  | true  |
-            ssl.key.password                  | x    | false | ssl.key.password: Kafka stores passwords encrypted
-            listener.name.x.ssl.key.password  | x    | false | listener.name.x.ssl.key.password: Kafka stores passwords encrypted
+            ssl.key.password                  | x    | false | ssl.key.password: changes for one listener at a time
+            listener.name.x.ssl.key.password  | x    | true  | listener.name.x.ssl.key.password: applies to a single broker
+            listener.name.x.plain.sasl.jaas.config | x | false | listener.name.x.plain.sasl.jaas.config: no client may choose login modules
+            principal.builder.class           | x    | false | principal.builder.class=x: Moldau loads no plug-ins
             listener.name.x.ssl.protocol      | x    | true  | listener.name.x.ssl.protocol: applies to a single broker
             """)
     void refusesSettingsThatAreNotDynamic(String name, String value, boolean forAll, String problem) {

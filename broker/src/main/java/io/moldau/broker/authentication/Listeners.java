@@ -54,6 +54,7 @@ public final class Listeners {
         this.port = port;
         this.encrypted = config;
         this.decrypted = decrypt(config);
+        decrypted.requireSupported();
         for (Endpoint endpoint : config.network().listeners()) {
             if (endpoint.security() != SecurityProtocol.PLAINTEXT) {
                 boolean isInterBroker =
@@ -131,7 +132,7 @@ public final class Listeners {
      *
      * @throws ConfigException if a listener would not take them
      */
-    public void verify(BrokerConfig before, BrokerConfig after) {
+    void verify(BrokerConfig before, BrokerConfig after) {
         Settings present = decrypt(before);
         Settings next = decrypt(after);
         certificates.forEach((endpoint, each) -> {

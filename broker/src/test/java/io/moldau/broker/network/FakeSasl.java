@@ -8,12 +8,16 @@ import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.security.Identity;
+import io.moldau.protocol.security.ScramCredential;
+import io.moldau.protocol.security.ScramCredentials;
+import io.moldau.protocol.security.ScramMechanism;
 import io.moldau.protocol.security.ServerMechanism;
 import io.moldau.protocol.security.SslPrincipalRules;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /** Both ends of a SASL mechanism whose only message is the name of a user. */
 public final class FakeSasl {
@@ -23,6 +27,19 @@ public final class FakeSasl {
     /** The settings of a broker with one such listener. */
     public static final Map<String, String> SETTINGS =
             Map.of("listeners", "SASL_PLAINTEXT://localhost:0", "security.inter.broker.protocol", "SASL_PLAINTEXT");
+
+    /** Of a broker without SCRAM users. */
+    public static final ScramCredentials NO_CREDENTIALS = new ScramCredentials() {
+        @Override
+        public @Nullable ScramCredential ofUser(ScramMechanism mechanism, String user) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Token ofToken(String id) {
+            return null;
+        }
+    };
 
     static final ListenerSecurity.Limits LIMITS = new ListenerSecurity.Limits(100_000, 10_000, 100);
 

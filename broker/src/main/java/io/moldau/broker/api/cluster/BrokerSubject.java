@@ -52,7 +52,7 @@ record BrokerSubject(ConfigEntity entity, Map<String, String> defaults, BrokerCo
         return found;
     }
 
-    private BrokerConfig under(Map<String, String> overrides, Consumer<String> ignored) {
+    BrokerConfig under(Map<String, String> overrides, Consumer<String> ignored) {
         BrokerOverrides set =
                 isForAll() ? new BrokerOverrides(Map.of(), overrides) : new BrokerOverrides(overrides, defaults);
         return broker.under(set, ignored);

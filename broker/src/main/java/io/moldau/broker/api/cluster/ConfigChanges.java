@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -29,6 +31,7 @@ public final class ConfigChanges {
     private final CurrentBrokerConfig broker;
     private final int brokerId;
     private final MetadataCache metadata;
+    private final SecurityChanges security;
 
     /** Changes settings through {@code writer} on {@code storeLoop}, for the broker with this id and configuration. */
     public ConfigChanges(
@@ -37,13 +40,15 @@ public final class ConfigChanges {
             StoredConfigs configs,
             CurrentBrokerConfig broker,
             int brokerId,
-            MetadataCache metadata) {
+            MetadataCache metadata,
+            SecurityChanges security) {
         this.writer = writer;
         this.storeLoop = storeLoop;
         this.configs = configs;
         this.broker = broker;
         this.brokerId = brokerId;
         this.metadata = metadata;
+        this.security = security;
     }
 
     /** A change of settings. */
@@ -73,17 +78,40 @@ public final class ConfigChanges {
      */
     void change(ConfigResource resource, Edit edit, boolean validateOnly, Consumer<Optional<ApiException>> done) {
         ConfigSubject subject;
+        Map<String, String> before;
+        Map<String, String> after;
         try {
             subject = subject(resource);
-            Objects.requireNonNull(apply(edit, subject, configs.of(subject.entity())));
+            before = configs.of(subject.entity());
+            after = apply(edit, subject, before);
         } catch (ApiException e) {
             done.accept(Optional.of(e));
             return;
         }
-        if (validateOnly) {
-            done.accept(Optional.empty());
+        Consumer<Map<String, String>> store = encrypted -> {
+            if (validateOnly) {
+                done.accept(Optional.empty());
+                return;
+            }
+            UnaryOperator<Map<String, String>> change = stored -> {
+                Map<String, String> next = new TreeMap<>(apply(edit, subject, stored));
+                next.putAll(encrypted);
+                return next;
+            };
+            storeLoop.run(() -> write(subject.entity(), change, done));
+        };
+        if (subject instanceof BrokerSubject own
+                && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after))) {
+            security.prepare(before, after, overrides -> own.under(overrides, ignored -> {}), (encrypted, error) -> {
+                if (encrypted != null) {
+                    store.accept(encrypted);
+                } else {
+                    done.accept(Optional.of(own.refusal(
+                            String.valueOf(Objects.requireNonNull(error).getMessage()))));
+                }
+            });
         } else {
-            storeLoop.run(() -> write(subject.entity(), before -> apply(edit, subject, before), done));
+            store.accept(Map.of());
         }
     }
 

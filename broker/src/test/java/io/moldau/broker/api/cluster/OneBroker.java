@@ -1,10 +1,13 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.authentication.Listeners;
+import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
+import io.moldau.broker.network.FakeSasl;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
@@ -28,6 +31,7 @@ import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
@@ -91,7 +95,18 @@ public final class OneBroker implements BrokerChannel {
                         loop,
                         new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),
                 metadata);
-        changes = new ConfigChanges(new ConfigWriter(store), loop, stored, currentConfig, 1, metadata);
+        changes = new ConfigChanges(
+                new ConfigWriter(store),
+                loop,
+                stored,
+                currentConfig,
+                1,
+                metadata,
+                new SecurityChanges(
+                        new Listeners(config, FakeSasl.NO_CREDENTIALS, SystemSecurity.INSTANCE, scheduler.clock()),
+                        new Random(3),
+                        scheduler.background(),
+                        loop));
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, new Random(2));
         membership.start(id -> {});
         scheduler.runReady();

@@ -1,0 +1,67 @@
+package io.moldau.broker.authentication;
+
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
+import io.moldau.config.PasswordEncoder;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Loop;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares changes of this broker's dynamic settings for the store: encrypts new passwords, and refuses stores that a
+ * listener would not take, and with which the broker would not start again. Immutable; any thread.
+ *
+ * @param loop receives the results
+ */
+public record SecurityChanges(Listeners listeners, RandomGenerator random, Background background, Loop loop) {
+    /** Each takes milliseconds whenever a setting changes; a listener has six at most. */
+    private static final int MAX_PASSWORDS = 100;
+
+    /** Whether a broker's settings have anything to {@link #prepare}. */
+    public static boolean concerns(Map<String, String> settings) {
+        return settings.keySet().stream().anyMatch(name -> name.contains(".ssl.") || PasswordEncoder.isPassword(name));
+    }
+
+    /**
+     * Prepares one change in the background.
+     *
+     * @param before as stored
+     * @param after with the new passwords in clear text
+     * @param inForce the configuration under such stored settings
+     * @param done receives the stored form of each new password by its key, or a {@link ConfigException}
+     */
+    public void prepare(
+            Map<String, String> before,
+            Map<String, String> after,
+            Function<Map<String, String>, BrokerConfig> inForce,
+            BiConsumer<@Nullable Map<String, String>, @Nullable Throwable> done) {
+        background.run(
+                () -> {
+                    BrokerConfig current = inForce.apply(before);
+                    Map<String, String> encrypted = encrypt(before, after, new PasswordEncoder(current.settings()));
+                    Map<String, String> stored = new HashMap<>(after);
+                    stored.putAll(encrypted);
+                    listeners.verify(current, inForce.apply(stored));
+                    return encrypted;
+                },
+                loop,
+                done);
+    }
+
+    private Map<String, String> encrypt(
+            Map<String, String> before, Map<String, String> after, PasswordEncoder encoder) {
+        Map<String, String> passwords = new HashMap<>(after);
+        passwords.keySet().removeIf(name -> !PasswordEncoder.isPassword(name));
+        if (passwords.size() > MAX_PASSWORDS) {
+            throw new ConfigException("a broker stores at most " + MAX_PASSWORDS + " passwords");
+        }
+        passwords.entrySet().removeAll(before.entrySet());
+        passwords.replaceAll((name, password) -> encoder.encode(password, random));
+        return passwords;
+    }
+}
