@@ -309,6 +309,9 @@ final class RequestRouter {
 
     /** The exception for a request without a response. */
     RuntimeException exception(RpcFailure failure) {
+        if (failure.isAuthenticationFailure()) {
+            return new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, failure.toString());
+        }
         return switch (failure.kind()) {
             case TIMEOUT -> new ApiException(ErrorCode.REQUEST_TIMED_OUT, failure.message());
             case UNSUPPORTED_VERSION -> new ApiException(ErrorCode.UNSUPPORTED_VERSION, failure.message());

@@ -82,6 +82,7 @@ public final class Consumers {
         Loop loop = runtime.loop();
         Clock clock = runtime.clock();
         ClusterClient client = runtime.newClient(config.client(), config.autoCreateTopics(), metrics);
+        client.onAuthenticationFailure(events::onAuthenticationFailure);
         ConsumerMetrics counted = new ConsumerMetrics(metrics, client.calls(), clock, config.readCommitted());
         Backoff backoff = runtime.newRetryBackoff(config.client());
         Fetcher fetcher = new Fetcher(config, client, clock, backoff, events::add);

@@ -57,6 +57,10 @@ final class Accumulator {
         topics.values().forEach(topic -> topic.expire(nowMs - config.maxBlockMs(), config.maxBlockMs()));
     }
 
+    /** Fails the records that wait for metadata. */
+    void failUnplaced(ProduceException cause) { topics.values().forEach(topic -> topic.failAll(cause));
+    }
+
     /** When the next record without a partition times out; {@link Long#MAX_VALUE} if there is none. */
     long nextUnplacedDeadlineMs() {
         long oldest = Long.MAX_VALUE;
@@ -95,7 +99,7 @@ final class Accumulator {
      * numbers.
      */
     void abandon(ProduceException cause) {
-        topics.values().forEach(topic -> topic.failAll(cause));
+        failUnplaced(cause);
         for (PartitionQueue queue : active) {
             for (ProducerBatch batch : new ArrayList<>(queue.waiting())) {
                 queue.remove(batch);
@@ -113,7 +117,7 @@ final class Accumulator {
 
     /** Fails all records: nothing will be sent any more. */
     void failAll(ProduceException cause) {
-        topics.values().forEach(topic -> topic.failAll(cause));
+        failUnplaced(cause);
         for (PartitionQueue queue : active) {
             List<ProducerBatch> batches = new ArrayList<>(queue.waiting());
             batches.addAll(queue.inFlight());

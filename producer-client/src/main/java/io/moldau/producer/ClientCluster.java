@@ -82,6 +82,11 @@ final class ClientCluster implements Cluster {
     }
 
     @Override
+    public void onAuthenticationFailure(Consumer<String> listener) {
+        client.onAuthenticationFailure(listener);
+    }
+
+    @Override
     public void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done) {
         ProduceRequest request = messages.request(parts);
         boolean joins = joinsTransaction.getAsBoolean();

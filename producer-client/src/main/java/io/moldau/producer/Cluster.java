@@ -30,6 +30,9 @@ interface Cluster {
     /** Sets the listener that runs when metadata has arrived. */
     void onMetadata(Runnable listener);
 
+    /** Passes the reason of each failed authentication to {@code listener}. */
+    default void onAuthenticationFailure(Consumer<String> listener) {}
+
     /** Sends batches, at most one for each partition, to their leader. */
     void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done);
 

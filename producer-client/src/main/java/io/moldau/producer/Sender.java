@@ -72,6 +72,7 @@ final class Sender implements Transactions.Records {
         this.outcomes = new BatchOutcomes(config, compression, cluster, ids, codecs, metrics, clock, backoffMs);
         this.transactions = coordinator == null ? null : new Transactions(coordinator, this, loop, backoffMs);
         cluster.onMetadata(this::onMetadata);
+        cluster.onAuthenticationFailure(this::onAuthenticationFailure);
     }
 
     /** The producer's transactions; null without a transactional id. */
@@ -128,6 +129,14 @@ final class Sender implements Transactions.Records {
         metrics.onMetadata();
         if (!ended) {
             accumulator.placeWaiting();
+            run();
+        }
+    }
+
+    /** Records that wait for metadata fail at once; batches keep their time, as a broker may have them already. */
+    private void onAuthenticationFailure(String reason) {
+        if (!ended) {
+            accumulator.failUnplaced(ProduceException.refused(ErrorCode.SASL_AUTHENTICATION_FAILED, reason));
             run();
         }
     }

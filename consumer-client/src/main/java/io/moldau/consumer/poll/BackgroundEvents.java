@@ -37,6 +37,8 @@ public final class BackgroundEvents {
     private final AtomicBoolean wakeup = new AtomicBoolean();
     private final AtomicReference<@Nullable Throwable> loopFailure = new AtomicReference<>();
 
+    private final AtomicReference<@Nullable String> authenticationFailure = new AtomicReference<>();
+
     /** Ends the last wait for a result. */
     private volatile CompletableFuture<Void> interruption = new CompletableFuture<>();
 
@@ -59,6 +61,15 @@ public final class BackgroundEvents {
     /** Ends the current wait, or the next one, with {@link WakeupException}. Any thread. */
     public void wakeup() {
         if (wakeup.compareAndSet(false, true)) {
+            interrupt();
+        }
+    }
+
+    /**
+     * Ends the current wait, or the next one, with a {@link ConsumeException}; the consumer stays usable. Any thread.
+     */
+    public void onAuthenticationFailure(String reason) {
+        if (authenticationFailure.getAndSet(reason) == null) {
             interrupt();
         }
     }
@@ -170,6 +181,10 @@ public final class BackgroundEvents {
         }
         if (!closing && wakeup.compareAndSet(true, false)) {
             throw new WakeupException();
+        }
+        String refusal = closing ? null : authenticationFailure.getAndSet(null);
+        if (refusal != null) {
+            throw new ConsumeException(Reason.REFUSED, null, refusal);
         }
     }
 }

@@ -2,9 +2,11 @@ package io.moldau.protocol.transport.client;
 
 import io.moldau.config.HostPort;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.transport.client.RpcFailure.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ public final class BrokerClient {
     private final ReconnectingChannel connection;
     private final Deque<Call<?>> waiting = new ArrayDeque<>();
     private Loop.Timer idleCheck = () -> {};
+    private Consumer<String> onRefused = reason -> {};
     private long lastCallMs;
     private boolean closed;
 
@@ -45,6 +48,11 @@ public final class BrokerClient {
                 dialer,
                 failures -> backoff.delayMs(Math.max(1, failures)),
                 new Events());
+    }
+
+    /** Passes the reason of each failed authentication to {@code listener}. */
+    void onAuthenticationFailure(Consumer<String> listener) {
+        onRefused = listener;
     }
 
     /** The address it connects to. */
@@ -150,7 +158,13 @@ public final class BrokerClient {
 
         @Override
         public void onUnreachable(@Nullable Throwable cause) {
-            failWaiting("cannot reach " + address, cause);
+            if (cause instanceof AuthenticationException) {
+                String message = "cannot authenticate with " + address;
+                onRefused.accept(message + ": " + cause.getMessage());
+                failWaiting(message, cause);
+            } else {
+                failWaiting(cause == null ? address + " does not answer the first request" : "cannot reach " + address, cause);
+            }
         }
 
         @Override

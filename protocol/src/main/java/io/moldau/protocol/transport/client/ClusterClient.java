@@ -51,6 +51,7 @@ public final class ClusterClient {
     private final MetadataRefresh refresh;
 
     private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+    private Consumer<String> onRefused = reason -> {};
     private boolean closed;
 
     /**
@@ -130,7 +131,9 @@ public final class ClusterClient {
             added.describe(metrics.of("node-metrics", "node-id", "node-" + node));
             return added;
         });
-        return new BrokerClient(address, dialer.countedBy(calls), reconnect, maxIdleMs);
+        BrokerClient client = new BrokerClient(address, dialer.countedBy(calls), reconnect, maxIdleMs);
+        client.onAuthenticationFailure(reason -> onRefused.accept(reason));
+        return client;
     }
 
     /** What all connections carry. */
@@ -156,6 +159,11 @@ public final class ClusterClient {
     /** Notifies {@code listener} of every newer snapshot, on the loop, until the client is closed. */
     public void onMetadata(Consumer<ClusterMetadata> listener) {
         listeners.add(listener);
+    }
+
+    /** Passes the reason of each failed authentication to this one listener, on the loop. The client keeps trying. */
+    public void onAuthenticationFailure(Consumer<String> listener) {
+        onRefused = listener;
     }
 
     /** Adds topics to the metadata; requests it at once if one of them is new. */

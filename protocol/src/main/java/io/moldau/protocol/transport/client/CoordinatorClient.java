@@ -201,7 +201,12 @@ public final class CoordinatorClient {
 
                     @Override
                     public void onFailure(RpcFailure failure) {
-                        onNotFound(error(failure));
+                        // A member keeps searching: its consumer reports the failure, and the member stays in its
+                        // group.
+                        onNotFound(
+                                kind == Kind.TRANSACTION && failure.isAuthenticationFailure()
+                                        ? ErrorCode.SASL_AUTHENTICATION_FAILED
+                                        : error(failure));
                     }
                 }));
     }

@@ -1,5 +1,6 @@
 package io.moldau.protocol.transport.client;
 
+import io.moldau.protocol.security.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,11 @@ public record RpcFailure(
     /** Whether a retry, at this broker or another, may succeed. */
     public boolean retriable() {
         return kind != Kind.UNSUPPORTED_VERSION && kind != Kind.INVALID_REQUEST;
+    }
+
+    /** Whether the connection has failed its authentication. The credentials have to change for a retry to succeed. */
+    public boolean isAuthenticationFailure() {
+        return cause instanceof AuthenticationException;
     }
 
     @Override
