@@ -2,12 +2,15 @@ package io.moldau.cli;
 
 import io.moldau.admin.Admin;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -18,6 +21,8 @@ public final class ClusterOptions {
 
     private static final String SERVERS = "bootstrap.servers";
     private static final String HERE = "localhost:9092";
+    private static final String FILE = "--command-config";
+    private static final String SHORT_FILE = "--config";
 
     @Option(
             names = {"-b", "--bootstrap", "--bootstrap-server"},
@@ -33,10 +38,31 @@ public final class ClusterOptions {
     private @Nullable String profile;
 
     @Option(
-            names = "--command-config",
+            names = FILE,
             paramLabel = "<file>",
-            description = "Take bootstrap servers and client settings from this file, as Kafka's tools do")
+            description = "Take bootstrap servers and client settings from this file, as Kafka's tools do; "
+                    + SHORT_FILE + " <file> is the same")
     private @Nullable Path file;
+
+    /**
+     * The arguments with {@code --command-config} for each {@code --config} that names a file. The parser cannot have
+     * both names, as the commands for topics take {@code --config key=value}, too.
+     */
+    static List<String> expanded(List<String> arguments, CommandSpec command) {
+        List<String> all = new ArrayList<>(arguments);
+        for (int i = 0;
+                i < all.size()
+                        && command.findOption(FILE) != null
+                        && !all.get(i).equals("--");
+                i++) {
+            String[] option = all.get(i).split("=", 2);
+            String value = option.length == 2 ? option[1] : all.get(Math.min(i + 1, all.size() - 1));
+            if (option[0].equals(SHORT_FILE) && (command.findOption(SHORT_FILE) == null || !value.contains("="))) {
+                all.set(i, FILE + all.get(i).substring(SHORT_FILE.length()));
+            }
+        }
+        return all;
+    }
 
     /** The bootstrap servers. */
     public String bootstrap(Console console) {

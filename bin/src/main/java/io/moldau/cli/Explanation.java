@@ -23,7 +23,8 @@ final class Explanation {
     static String of(Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause instanceof UnreachableException) {
-            return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port";
+            return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port"
+                    + "\nA listener with TLS or SASL needs client properties: --config FILE";
         }
         if (cause instanceof ApiException refused) {
             return refused.getMessage() + advice(refused.error());

@@ -80,7 +80,10 @@ public final class Moldau {
                         .usageHelp(true)
                         .description("Show this help")
                         .build());
-        int code = line.execute(match.rest().toArray(String[]::new));
+        int code = line.execute((match.entry().isKafkaTool()
+                        ? match.rest()
+                        : ClusterOptions.expanded(match.rest(), line.getCommandSpec()))
+                .toArray(String[]::new));
         return code == USAGE_ERROR && match.entry().isKafkaTool() ? FAILED : code;
     }
 

@@ -6,8 +6,10 @@ import io.moldau.admin.ClusterAdmin;
 import io.moldau.broker.Broker;
 import io.moldau.broker.log.store.OpeningProgress;
 import io.moldau.cli.ClusterOptions;
+import io.moldau.cli.Profiles;
 import io.moldau.cli.records.ConsumerReader;
 import io.moldau.config.ClientConfig;
+import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
@@ -15,16 +17,20 @@ import io.moldau.http.Site.Route;
 import io.moldau.report.GroupLag;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * What one broker serves over HTTP. The port is open before the broker starts and until it has stopped, so that its
@@ -54,10 +60,17 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Map<String, String> clientProperties = Map.of();
     private final HttpPort port;
 
+    /** Those of moldau.http.client.config. Visitors do not authenticate, so the port never uses the broker's own. */
+    private final Map<String, String> credentials;
+
+    /** Why the API cannot read the cluster of a started broker, or null. */
+    private volatile @Nullable String noAccess;
+
     /** The host names under which browsers may reach this broker, in lower case. */
     private volatile Set<String> names;
 
     private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised) throws IOException {
+        this.credentials = config.clientFile() == null ? Map.of() : Profiles.read(Path.of(config.clientFile()));
         this.names = lowerCase(Stream.of(
                         Stream.of(address.host()),
                         config.names().stream(),
@@ -104,8 +117,27 @@ public final class BrokerHttp implements AutoCloseable {
     public void onStarted(Broker started) {
         names = lowerCase(
                 Stream.concat(names.stream(), started.advertised().stream().map(Endpoint::host)));
-        clientProperties = Map.of(
-                "bootstrap.servers", started.advertised().get(0).hostAndPort(),
+        try {
+            connect(started);
+        } catch (ConfigException e) {
+            noAccess =
+                    "the console and the API cannot read this cluster; moldau.http.client.config must name the client properties for one of its listeners";
+            LoggerFactory.getLogger(BrokerHttp.class).warn("{}: {}", noAccess, e.getMessage());
+        }
+    }
+
+    private void connect(Broker started) {
+        Map<String, String> properties = new HashMap<>(credentials);
+        String protocol =
+                credentials.getOrDefault("security.protocol", "PLAINTEXT").strip();
+        properties.computeIfAbsent(
+                "bootstrap.servers",
+                key -> started.advertised().stream()
+                        .filter(listener -> listener.security().name().equalsIgnoreCase(protocol))
+                        .findFirst()
+                        .orElseThrow(() -> new ConfigException("no listener uses " + protocol))
+                        .hostAndPort());
+        properties.putAll(Map.of(
                 "client.id", "moldau-http",
                 "request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
                 "default.api.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
@@ -114,7 +146,8 @@ public final class BrokerHttp implements AutoCloseable {
                 "auto.offset.reset", "earliest",
                 "fetch.max.bytes", Integer.toString(FETCH_BYTES),
                 "max.partition.fetch.bytes", Integer.toString(FETCH_BYTES),
-                "moldau.max.decompressed.bytes", Integer.toString(MAX_DECOMPRESSED_BYTES));
+                "moldau.max.decompressed.bytes", Integer.toString(MAX_DECOMPRESSED_BYTES)));
+        clientProperties = Map.copyOf(properties);
         Admin client = ClusterAdmin.of(ClientConfig.of(clientProperties));
         admin = client;
         lags = new GroupLagReader(
@@ -141,7 +174,9 @@ public final class BrokerHttp implements AutoCloseable {
     private Admin admin() {
         Admin client = admin;
         if (client == null) {
-            throw new HttpException(HttpResponseStatus.SERVICE_UNAVAILABLE, String.join("; ", state().reasons()));
+            throw new HttpException(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    Objects.requireNonNullElse(noAccess, String.join("; ", state().reasons())));
         }
         return client;
     }

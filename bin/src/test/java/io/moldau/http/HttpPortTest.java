@@ -145,7 +145,7 @@ class HttpPortTest {
     /** Recovery may take long, and the console shows how far it is. */
     @Test
     void aBrokerThatStartsIsKnownUnderItsAdvertisedNames() throws IOException {
-        HttpConfig config = new HttpConfig(new HostPort("localhost", 0), List.of("proxy.example"), true);
+        HttpConfig config = new HttpConfig(new HostPort("localhost", 0), List.of("proxy.example"), true, null);
         List<Endpoint> advertised =
                 List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "Broker.example", 9092));
 

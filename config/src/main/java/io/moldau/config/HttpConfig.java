@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param address what the port is bound to; null without an HTTP port
  * @param names by which browsers may know it, besides its address and those of the listeners
  * @param showsMessages whether it serves the records of topics
+ * @param clientFile has the client properties under which it reads the cluster; null for an anonymous client
  */
-public record HttpConfig(@Nullable HostPort address, List<String> names, boolean showsMessages) {
+public record HttpConfig(
+        @Nullable HostPort address,
+        List<String> names,
+        boolean showsMessages,
+        @Nullable String clientFile) {
 
     static HttpConfig of(Settings settings) {
         return new HttpConfig(
@@ -18,6 +23,7 @@ public record HttpConfig(@Nullable HostPort address, List<String> names, boolean
                         ? new HostPort(settings.getString("moldau.http.host"), settings.getInt("moldau.http.port"))
                         : null,
                 settings.getList("moldau.http.names"),
-                settings.getBoolean("moldau.http.messages.enable"));
+                settings.getBoolean("moldau.http.messages.enable"),
+                settings.findString("moldau.http.client.config"));
     }
 }

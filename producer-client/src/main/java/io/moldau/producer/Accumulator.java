@@ -58,7 +58,8 @@ final class Accumulator {
     }
 
     /** Fails the records that wait for metadata. */
-    void failUnplaced(ProduceException cause) { topics.values().forEach(topic -> topic.failAll(cause));
+    void failUnplaced(ProduceException cause) {
+        topics.values().forEach(topic -> topic.failAll(cause));
     }
 
     /** When the next record without a partition times out; {@link Long#MAX_VALUE} if there is none. */

@@ -181,15 +181,15 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
 
     /** Reads without a group, which is faster as there is no rebalance to wait for. */
     private long read(String topic, Map<String, String> all, Consumer<Incoming> printer, Duration patience) {
-        List<Integer> partitions = partition == null ? partitions(topic) : List.of(partition);
+        List<Integer> partitions = partition == null ? partitions(topic, all) : List.of(partition);
         try (RecordReader reader = readers.apply(all)) {
             reader.start(topic, start(reader, topic, partitions));
             return new PartitionCopy(console, reader, topic, printer, Map.of(), max, patience).run();
         }
     }
 
-    private List<Integer> partitions(String topic) {
-        try (Admin admin = admins.apply(Map.of("bootstrap.servers", bootstrap, "client.id", "console-consumer"))) {
+    private List<Integer> partitions(String topic, Map<String, String> client) {
+        try (Admin admin = admins.apply(client)) {
             return ClusterOptions.await(admin.topics()).stream()
                     .filter(each -> each.name().equals(topic))
                     .map(TopicDescription::partitions)

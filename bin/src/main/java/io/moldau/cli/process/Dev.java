@@ -7,6 +7,7 @@ import io.moldau.cli.process.BrokerLauncher.RunningBroker;
 import io.moldau.config.BrokerConfig;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,6 +48,10 @@ public final class Dev implements Callable<Integer> {
     @Option(names = "--override", paramLabel = "<key=value>", description = "Sets a broker key; may be repeated")
     private List<String> overrides = new ArrayList<>();
 
+    @Option(names = "--secure", description = "With TLS, SCRAM and ACLs; writes the properties that a client needs")
+    private boolean secure;
+
+    private @Nullable DevSecurity security;
     private final Console console;
     private final BrokerLauncher launcher;
 
@@ -60,6 +66,7 @@ public final class Dev implements Callable<Integer> {
         if (brokers < 1 || brokers > MAX_BROKERS) {
             throw new Failure("--brokers " + brokers + ": from 1 to " + MAX_BROKERS + " fit into one process");
         }
+        security = secure ? new DevSecurity(Path.of(data, "security")) : null;
         new BrokerRun(console, launcher, LogSetup.Audience.DEV)
                 .run(config(0, ""), this::startAll, (all, startUp) -> announce(all, startUp));
         return 0;
@@ -72,6 +79,9 @@ public final class Dev implements Callable<Integer> {
         for (int id = 0; id < brokers; id++) {
             RunningBroker broker = starter.start(config(id, zooKeeper));
             running.add(broker);
+            if (id == 0 && security != null) {
+                security.onStarted(broker);
+            }
             zooKeeper = broker.zooKeeper();
         }
         return running;
@@ -81,7 +91,8 @@ public final class Dev implements Callable<Integer> {
         String replicas = Integer.toString(Math.min(brokers, REPLICAS));
         Properties properties = new Properties();
         properties.setProperty("broker.id", Integer.toString(id));
-        properties.setProperty("listeners", "PLAINTEXT://localhost:" + (port == 0 ? 0 : port + id));
+        properties.setProperty(
+                "listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://localhost:" + (port == 0 ? 0 : port + id));
         properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty("auto.create.topics.enable", "true");
@@ -89,6 +100,9 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);
         properties.setProperty("min.insync.replicas", brokers < REPLICAS ? "1" : "2");
+        if (security != null) {
+            properties.putAll(security.brokerSettings());
+        }
         if (!zooKeeper.isEmpty()) {
             properties.setProperty("zookeeper.connect", zooKeeper);
         }
@@ -104,6 +118,7 @@ public final class Dev implements Callable<Integer> {
         PrintStream out = console.out();
         String address = running.get(0).advertised().get(0).hostAndPort();
         String bootstrap = address.equals("localhost:9092") ? "" : " -b " + address;
+        String options = security == null ? bootstrap : " --config " + security.clientFile();
         out.printf(
                 Locale.ROOT,
                 "Moldau is ready at %s after %.2f s, data in %s%n",
@@ -112,8 +127,11 @@ public final class Dev implements Callable<Integer> {
                         .collect(Collectors.joining(",")),
                 startUp.toMillis() / 1e3,
                 data);
-        out.println("  echo hello | bin/moldau produce greetings" + bootstrap);
-        out.println("  bin/moldau consume greetings --from beginning" + bootstrap);
+        out.println("  echo hello | bin/moldau produce greetings" + options);
+        out.println("  bin/moldau consume greetings --from beginning" + options);
+        if (security != null) {
+            out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
+        }
         out.println("  http://" + running.get(0).http() + " shows the cluster in a browser");
         out.println("Ctrl-C stops it; its log files are in " + BrokerRun.logDirectory(console));
     }

@@ -163,7 +163,9 @@ public final class BrokerClient {
                 onRefused.accept(message + ": " + cause.getMessage());
                 failWaiting(message, cause);
             } else {
-                failWaiting(cause == null ? address + " does not answer the first request" : "cannot reach " + address, cause);
+                failWaiting(
+                        cause == null ? address + " does not answer the first request" : "cannot reach " + address,
+                        cause);
             }
         }
 
