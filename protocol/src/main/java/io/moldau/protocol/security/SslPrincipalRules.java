@@ -18,7 +18,7 @@ public final class SslPrincipalRules {
     private static final String PART = "((?:[^\\\\/]++|\\\\.)*+)/";
 
     private static final Pattern RULE =
-            Pattern.compile("\\s*(?:(DEFAULT)|RULE:" + PART + PART + "([LU]?)[^,]*)?\\s*(?:,|$)");
+            Pattern.compile("\\s*(?:(DEFAULT)|RULE:" + PART + PART + "([LU]?))?\\s*(?:,|$)");
 
     /** An escaped character, or a reference to a group. */
     private static final Pattern REFERENCE = Pattern.compile("\\\\.|\\$(\\d)");

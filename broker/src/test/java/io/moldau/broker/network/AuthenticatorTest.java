@@ -1,0 +1,366 @@
+package io.moldau.broker.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.HostPort;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.RequestHeader;
+import io.moldau.protocol.api.ResponseHeader;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.ApiVersionsRequest;
+import io.moldau.protocol.message.ApiVersionsResponse;
+import io.moldau.protocol.message.Messages;
+import io.moldau.protocol.message.MetadataRequest;
+import io.moldau.protocol.message.MetadataResponse;
+import io.moldau.protocol.message.SaslAuthenticateRequest;
+import io.moldau.protocol.message.SaslAuthenticateResponse;
+import io.moldau.protocol.message.SaslHandshakeRequest;
+import io.moldau.protocol.message.SaslHandshakeResponse;
+import io.moldau.protocol.runtime.ManualLoop;
+import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.Identity;
+import io.moldau.protocol.security.Principal;
+import io.moldau.protocol.transport.Connection;
+import io.moldau.protocol.transport.ConnectionHandler;
+import io.moldau.protocol.transport.ConnectionOptions;
+import io.moldau.protocol.transport.Frames;
+import io.moldau.protocol.transport.ManualTransport;
+import io.moldau.protocol.transport.client.Backoff;
+import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.Call;
+import io.moldau.protocol.transport.client.Dialer;
+import io.moldau.protocol.transport.client.RpcCallback;
+import io.moldau.protocol.transport.client.RpcFailure;
+import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.protocol.wire.WireReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.util.ReferenceCounted;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A SASL listener in virtual time, with clients that follow the protocol and with others. */
+class AuthenticatorTest {
+    private static final long SESSION_MS = 60_000;
+    private static final long TOKEN_MS = 20_000;
+    private static final int ROOM = 32;
+    private static final MetadataRequest METADATA = MetadataRequest.builder().build();
+
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final ManualLoop loop = scheduler.loop("network");
+    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Map<String, Identity> users = new HashMap<>(Map.of(
+            "alice",
+            Identity.of(Principal.user("alice")),
+            "bob",
+            Identity.of(Principal.user("bob")),
+            "token",
+            new Identity(Principal.user("alice"), true, scheduler.clock().wallMs() + TOKEN_MS)));
+
+    /** The users of the requests that have reached a handler. */
+    private final List<String> served = new ArrayList<>();
+
+    private final SocketServer server = new SocketServer(
+            BrokerConfig.of(FakeSasl.SETTINGS).network(),
+            transport,
+            List.of(loop),
+            scheduler.clock(),
+            this::handle,
+            1 << 20);
+
+    @BeforeEach
+    void start() {
+        transport.acceptOn(loop);
+        server.start(Map.of("SASL_PLAINTEXT", FakeSasl.listener(users, SESSION_MS, scheduler.background())));
+    }
+
+    @AfterEach
+    void noMemoryIsLeft() {
+        assertThat(server.requestMemoryBytes()).isZero();
+        assertThat(server.defectCount()).isZero();
+    }
+
+    private void handle(Request request) {
+        if (request.header().apiKey() == ApiKey.API_VERSIONS) {
+            request.respond(ApiVersionsResponse.builder()
+                    .apiKeys(Stream.of(ApiKey.METADATA, ApiKey.SASL_AUTHENTICATE)
+                            .map(api -> new ApiVersionsResponse.ApiVersion(api.id(), (short) 0, (short) 2))
+                            .toList())
+                    .build());
+        } else {
+            served.add(request.identity().principal().name());
+            request.respond(MetadataResponse.builder().build());
+        }
+    }
+
+    @Test
+    void noOtherApiReachesAHandlerBeforeTheAuthentication() {
+        for (ApiKey api : EnumSet.complementOf(EnumSet.of(ApiKey.API_VERSIONS))) {
+            for (Peer peer : List.of(new Peer(), new Peer().handshake(1))) {
+                peer.raw(Unpooled.buffer()
+                        .writeShort(api.id())
+                        .writeShort(api.highestVersion())
+                        .writeZero(7));
+                assertThat(peer.closed).as("%s", api).isTrue();
+            }
+        }
+        assertThat(served).isEmpty();
+    }
+
+    @Test
+    void aRequestThatFollowsTheCredentialsWaitsForTheirCheck() {
+        scheduler.delayBackground(50);
+        Peer right = new Peer().login("alice").send(METADATA, 1);
+        Peer wrong = new Peer().login("mallory").send(METADATA, 1);
+        assertThat(served).isEmpty();
+
+        scheduler.advance(1_000);
+
+        assertThat(served).containsExactly("alice");
+        assertThat(right.closed).isFalse();
+        assertThat(wrong.closed).isTrue();
+    }
+
+    @Test
+    void aRefusalIsDelayedAndEndsTheConnection() {
+        Peer peer = new Peer().login("mallory").login("alice");
+        scheduler.advance(FakeSasl.LIMITS.failureDelayMs() - 1);
+        assertThat(peer.frames).hasSize(1);
+
+        scheduler.advance(1);
+
+        assertThat(peer.lastAuthentication().errorMessage()).isEqualTo("no such user");
+        assertThat(peer.closed).isTrue();
+        assertThat(count(ConnectionMetric.AUTHENTICATION_FAILED)).isOne();
+        assertThat(count(ConnectionMetric.AUTHENTICATED)).isZero();
+    }
+
+    @Test
+    void anUnknownMechanismIsAnsweredWithTheEnabledOnes() {
+        Peer peer = new Peer().send(new SaslHandshakeRequest("OTHER"), 1);
+        scheduler.advance(1_000);
+
+        assertThat(peer.last(ApiKey.SASL_HANDSHAKE))
+                .isEqualTo(
+                        new SaslHandshakeResponse(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code(), List.of(FakeSasl.NAME)));
+        assertThat(peer.closed).isTrue();
+    }
+
+    @Test
+    void afterVersionZeroOfTheHandshakeMessagesAreFramesOfTheirOwn() {
+        Peer peer = new Peer().handshake(0).raw(Unpooled.copiedBuffer("bob", UTF_8));
+        assertThat(peer.frames.getLast()).isEmpty();
+
+        peer.send(METADATA, 1);
+
+        assertThat(served).containsExactly("bob");
+    }
+
+    @Test
+    void aSessionEndsUnlessItIsRenewed() {
+        Peer renewing = new Peer().login("alice");
+        Peer other = new Peer().login("bob");
+        assertThat(other.lastAuthentication().sessionLifetimeMs()).isEqualTo(SESSION_MS);
+        scheduler.advance(SESSION_MS);
+
+        renewing.login("alice").send(METADATA, 1);
+        other.send(METADATA, 1);
+
+        assertThat(served).containsExactly("alice");
+        assertThat(other.closed).isTrue();
+        assertThat(count(ConnectionMetric.EXPIRED)).isOne();
+    }
+
+    @Test
+    void aSessionEndsWithItsToken() {
+        assertThat(new Peer().login("token").lastAuthentication().sessionLifetimeMs())
+                .isEqualTo(TOKEN_MS);
+    }
+
+    @Test
+    void aReauthenticationCannotChangeTheUserNorBeLeftUnfinished() {
+        Peer changing = new Peer().login("alice").login("bob").send(METADATA, 1);
+        Peer leaving = new Peer().login("alice").handshake(1).send(METADATA, 1);
+        scheduler.advance(1_000);
+
+        assertThat(served).isEmpty();
+        assertThat(List.of(changing, leaving)).allMatch(peer -> peer.closed);
+    }
+
+    @Test
+    void aClientHasLimitedTimeAndRequestsToAuthenticate() {
+        Peer silent = new Peer();
+        Peer authenticated = new Peer().login("alice");
+        Peer talking = new Peer();
+        for (int i = 0; i < 20; i++) {
+            talking.send(ApiVersionsRequest.builder().build(), 0);
+        }
+        assertThat(talking.closed).isTrue();
+        assertThat(silent.closed).isFalse();
+
+        scheduler.advance(FakeSasl.LIMITS.timeoutMs());
+
+        assertThat(silent.closed).isTrue();
+        assertThat(authenticated.closed).isFalse();
+    }
+
+    @Test
+    void aNewClientDisplacesOneThatHasHadItsTime() {
+        Peer authenticated = new Peer().login("alice");
+        List<Peer> silent = Stream.generate(Peer::new).limit(ROOM).toList();
+        assertThat(new Peer().closed).isTrue();
+        scheduler.advance(UnauthenticatedConnections.GRACE_MS);
+
+        new Peer().login("bob").send(METADATA, 1);
+        authenticated.send(METADATA, 1);
+
+        assertThat(served).containsExactly("bob", "alice");
+        assertThat(silent).filteredOn(peer -> peer.closed).containsExactly(silent.get(0));
+    }
+
+    @Test
+    void aFloodFromOneAddressGivesWayToOthersAtOnce() throws IOException {
+        var connections = new UnauthenticatedConnections(scheduler.clock(), 0, 100_000);
+        InetAddress flooding = InetAddress.getByName("127.0.0.2");
+        List<Integer> closed = new ArrayList<>();
+        IntStream.range(0, ROOM).forEach(i -> connections.add(flooding, () -> closed.add(i)));
+
+        assertThat(connections.makeRoom(flooding)).isFalse();
+        assertThat(connections.makeRoom(InetAddress.getByName("127.0.0.3"))).isTrue();
+        assertThat(closed).containsExactly(0);
+    }
+
+    @Test
+    void largeFramesOfAFloodLeaveRoomForCredentials() {
+        var memory = new UnauthenticatedConnections(scheduler.clock(), 0, 100_000);
+
+        assertThat(memory.reserve(100_000, 100_000)).isTrue();
+        assertThat(memory.reserve(100_000, 512)).isFalse();
+        assertThat(memory.reserve(2_000, 2_000)).isTrue();
+    }
+
+    @Test
+    void ourClientRenewsItsSessionOnOneConnectionAndReportsARefusal() {
+        RpcOptions options = new RpcOptions(
+                "c", 1_000, 1_000, 5, ConnectionOptions.defaults(), FakeSasl.client("alice", scheduler.background()));
+        BrokerClient client = new BrokerClient(
+                new HostPort("localhost", server.port("SASL_PLAINTEXT")),
+                new Dialer(transport, scheduler.clock(), loop, options),
+                new Backoff(10, 10, new Random(1)),
+                0);
+        List<RpcFailure> failures = new ArrayList<>();
+        Runnable call = () -> client.send(Call.of(METADATA, MetadataResponse.class, 1_000, new RpcCallback<>() {
+            @Override
+            public void onResponse(MetadataResponse response, int version) {}
+
+            @Override
+            public void onFailure(RpcFailure failure) {
+                failures.add(failure);
+            }
+        }));
+        transport.setLatencyMs(100);
+        for (int i = 0; i < 1_000; i++) {
+            loop.call(call);
+            scheduler.advance(150);
+        }
+        assertThat(served).hasSize(1_000);
+        assertThat(count(ConnectionMetric.CREATED)).isOne();
+        assertThat(count(ConnectionMetric.REAUTHENTICATED)).isEqualTo(3);
+
+        users.remove("alice");
+        scheduler.advance(SESSION_MS);
+        loop.call(call);
+        scheduler.advance(5_000);
+
+        assertThat(failures)
+                .singleElement()
+                .matches(RpcFailure::isAuthenticationFailure)
+                .asString()
+                .endsWith("no such user");
+    }
+
+    private long count(ConnectionMetric metric) {
+        return server.metrics().get(0).connections().get(metric);
+    }
+
+    /** A client that sends whatever the test says, without waiting for answers. */
+    private final class Peer implements ConnectionHandler {
+        final Deque<byte[]> frames = new ArrayDeque<>();
+        boolean closed;
+        private @Nullable Connection connection;
+
+        Peer() {
+            transport.dial("localhost", server.port("SASL_PLAINTEXT"), 1_000, loop, ConnectionOptions.defaults(), this);
+            scheduler.runReady();
+        }
+
+        Peer handshake(int version) {
+            return send(new SaslHandshakeRequest(FakeSasl.NAME), version);
+        }
+
+        Peer login(String user) {
+            return handshake(1).send(new SaslAuthenticateRequest(user.getBytes(UTF_8)), 1);
+        }
+
+        Peer send(ApiMessage request, int version) {
+            return transmit(Frames.request(
+                    ByteBufAllocator.DEFAULT, new RequestHeader(request.apiKey(), (short) version, 0, ""), request));
+        }
+
+        Peer raw(ByteBuf frame) {
+            return transmit(List.of(Unpooled.copyInt(frame.readableBytes()), frame));
+        }
+
+        private Peer transmit(List<? extends ReferenceCounted> parts) {
+            loop.call(() -> Objects.requireNonNull(connection).send(parts, null));
+            scheduler.runReady();
+            return this;
+        }
+
+        ApiMessage last(ApiKey api) {
+            WireReader in = new WireReader(Unpooled.wrappedBuffer(frames.getLast()));
+            ResponseHeader.read(in, api, 1);
+            return Messages.readResponse(api, in, 1);
+        }
+
+        SaslAuthenticateResponse lastAuthentication() {
+            return (SaslAuthenticateResponse) last(ApiKey.SASL_AUTHENTICATE);
+        }
+
+        @Override
+        public void onOpen(Connection opened) {
+            connection = opened;
+        }
+
+        @Override
+        public void onFrame(ByteBuf frame) {
+            frames.add(ByteBufUtil.getBytes(frame));
+            frame.release();
+        }
+
+        @Override
+        public void onClosed(@Nullable Throwable cause) {
+            closed = true;
+        }
+    }
+}
