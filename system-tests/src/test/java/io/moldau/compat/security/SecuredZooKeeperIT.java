@@ -105,7 +105,7 @@ class SecuredZooKeeperIT {
     /** Makes a broker create a node of each kind. */
     private static void fill(BrokerProcess broker, int scramPort) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
                     .all()
                     .get();
             admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
