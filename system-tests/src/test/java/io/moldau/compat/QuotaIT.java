@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Apache's producer and consumer, as fast as they can, converge to their quotas on Moldau as on Kafka, and lose no
- * record. A consumer without a quota measures each producer, because one with {@code acks=0} cannot measure itself.
+ * record. The broker's append times measure the producers, because one with {@code acks=0} cannot measure itself.
  */
 @Tag("chaos")
 @Tag("timed")
@@ -94,7 +94,8 @@ class QuotaIT {
                             List.of(new ClientQuotaAlteration.Op(load.quota(), (double) BYTES_PER_SECOND)))))
                     .all()
                     .get();
-            admin.createTopics(List.of(new NewTopic(load.name(), 1, (short) 1)))
+            admin.createTopics(List.of(new NewTopic(load.name(), 1, (short) 1)
+                            .configs(Map.of("message.timestamp.type", "LogAppendTime"))))
                     .all()
                     .get();
         }
@@ -115,7 +116,8 @@ class QuotaIT {
             TopicPartition partition = new TopicPartition(load.name(), 0);
             consumer.assign(List.of(partition));
             assertThat(consumer.position(partition, Limits.HANG)).isZero();
-            Future<Double> share = clients.submit(() -> read(consumer));
+            Future<Double> share =
+                    clients.submit(() -> read(consumer, load.quota().equals("producer_byte_rate")));
             for (int i = 0; i < RECORDS; i++) {
                 var unused = producer.send(new ProducerRecord<>(
                         load.name(), ByteBuffer.allocate(RECORD_BYTES).putInt(i).array()));
@@ -124,17 +126,19 @@ class QuotaIT {
         }
     }
 
-    private static double read(KafkaConsumer<byte[], byte[]> consumer) {
-        long startNs = 0;
+    private static double read(KafkaConsumer<byte[], byte[]> consumer, boolean byAppendTime) {
+        long startMs = 0;
+        long lastMs = 0;
         int next = 0;
         while (next < RECORDS) {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Limits.HANG)) {
                 assertThat(ByteBuffer.wrap(record.value()).getInt()).isEqualTo(next);
+                lastMs = byAppendTime ? record.timestamp() : System.currentTimeMillis();
                 if (++next == FIRST_RECORDS) {
-                    startNs = System.nanoTime();
+                    startMs = lastMs;
                 }
             }
         }
-        return (RECORDS - FIRST_RECORDS) * 1e9 / (System.nanoTime() - startNs) / RECORDS_PER_SECOND;
+        return (RECORDS - FIRST_RECORDS) * 1e3 / (lastMs - startMs) / RECORDS_PER_SECOND;
     }
 }
