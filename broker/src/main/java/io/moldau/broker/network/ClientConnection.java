@@ -290,6 +290,9 @@ final class ClientConnection implements ConnectionHandler {
 
     private void updateReading() {
         if (connection != null) {
+            if (throttle.isMuted()) {
+                connection.allowHalfClosure();
+            }
             reading = !draining
                     && !shuttingDown
                     && !throttle.isMuted()

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.quota.StoredQuotas;
 import io.moldau.config.QuotaEntity;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.runtime.ManualScheduler;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The limits on new connections, on real sockets. The broker's clock stands still, so no token returns. */
+/** Quotas and the limits on new connections, on real sockets. The broker's clock stands still, so no token returns. */
 class ConnectionRateTest {
 
     private static TestBroker broker(Map<String, String> settings) {
@@ -48,6 +50,29 @@ class ConnectionRateTest {
                     assertThat(client.request(i, 0).flush().isClosedByBroker()).isEqualTo(i == 10);
                 }
             }
+        }
+    }
+
+    @Test
+    void aMutedProducerThatClosesLosesNoRequest() throws IOException {
+        AtomicInteger handled = new AtomicInteger();
+        RequestHandler withoutAcks = request -> {
+            handled.incrementAndGet();
+            request.respondNothing();
+        };
+        try (TestBroker broker =
+                new TestBroker(withoutAcks, Map.of("quota.window.num", "2"), new ManualScheduler().clock())) {
+            broker.server()
+                    .quotas()
+                    .onConfig(ConfigEntity.user("ANONYMOUS"), Optional.of(Map.of("producer_byte_rate", "1000")));
+            try (RawClient client = new RawClient(broker.port())) {
+                for (int i = 0; i < 105; i++) {
+                    client.produce(i);
+                }
+                client.flush();
+            }
+            RawClient.await(() -> handled.get() > 0 && broker.server().connectionCount() == 0);
+            assertThat(handled).hasValue(105);
         }
     }
 

@@ -47,6 +47,12 @@ public interface Connection {
     /** Replaces the two limits of the connection's options, from the next frame on. Not while {@link #isReceiving}. */
     void limitFrames(int maxFrameBytes, FrameBudget budget);
 
+    /**
+     * From now on, if the peer closes its end while reading is off, the connection stays open until the handler has
+     * received the frames sent before. A producer with {@code acks=0} closes as soon as its kernel has the last one.
+     */
+    default void allowHalfClosure() {}
+
     /** Whether a frame has arrived in part. */
     default boolean isReceiving() {
         return false;

@@ -16,6 +16,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCounted;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -43,6 +45,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean reading = true;
     private boolean waitingForBudget;
     private boolean decoding;
+    private boolean peerClosed;
     private boolean flushPending;
     private boolean ended;
     private @Nullable Throwable endCause;
@@ -168,6 +171,19 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     @Override
+    public void allowHalfClosure() {
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            peerClosed = true;
+            decode();
+        }
+    }
+
+    @Override
     public boolean isReceiving() {
         return decoder.isReceiving();
     }
@@ -203,6 +219,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             end(e);
         } finally {
             decoding = false;
+        }
+        if (peerClosed && !decoder.hasInput()) {
+            end(null);
         }
         updateAutoRead();
     }

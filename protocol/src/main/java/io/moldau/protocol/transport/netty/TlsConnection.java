@@ -99,6 +99,7 @@ final class TlsConnection extends NettyConnection {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        super.userEventTriggered(context, event);
         if (!(event instanceof SslHandshakeCompletionEvent handshake) || established) {
             return;
         }
