@@ -2,6 +2,7 @@ package io.moldau.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ServedHandlers.Answer;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
@@ -11,8 +12,10 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.QuotaType;
+import io.moldau.controller.store.MemoryTree;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.FetchRequest;
@@ -22,11 +25,13 @@ import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceResponse;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,16 +49,13 @@ class ThrottlingTest {
     private final PartitionFixture broker = new PartitionFixture(1);
     private final ManualScheduler scheduler = broker.scheduler;
     private final List<Request> begun = new ArrayList<>();
-    private final ServedHandlers served = new ServedHandlers(
-            scheduler,
-            new HeldProduce(),
-            new FetchHandler(
-                    broker.partitions(),
-                    new FetchSessionCache(
-                            List.of(broker.home), 10, 1 << 26, scheduler.clock(), new SplittableRandom(1)),
-                    () -> MetadataImage.EMPTY,
-                    broker.leaderQuota,
-                    BrokerConfig.of(Map.of()).network()));
+    private final FetchHandler fetches = new FetchHandler(
+            broker.partitions(),
+            new FetchSessionCache(List.of(broker.home), 10, 1 << 26, scheduler.clock(), new SplittableRandom(1)),
+            () -> MetadataImage.EMPTY,
+            broker.leaderQuota,
+            BrokerConfig.of(Map.of()).network());
+    private ServedHandlers served = new ServedHandlers(scheduler, new HeldProduce(), fetches);
 
     /** Leaves each request to the test. */
     private final class HeldProduce implements ApiHandler<ProduceRequest> {
@@ -216,6 +218,15 @@ class ThrottlingTest {
         exceedFetchQuota();
         assertThat(fetch(fetchFrom(0).replicaId(2)).throttleTimeMs()).isZero();
         assertThat(fetch(fetchFrom(0).replicaId(-2)).throttleTimeMs()).isPositive();
+    }
+
+    @Test
+    void aReplicaIdExemptsNoClientWithoutClusterAction() {
+        AclFeed noAcls = new AclFeed(
+                new MemoryTree(scheduler.clock()).connect(broker.home), new AuthorizerConfig(true, Set.of(), false));
+        served = new ServedHandlers(scheduler, Identity.ANONYMOUS, noAcls, List.of(fetches));
+        exceedFetchQuota();
+        assertThat(fetch(fetchFrom(0).replicaId(2)).throttleTimeMs()).isPositive();
     }
 
     @Test
