@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controlled shutdown: before a clean stop, the controller moves leadership from this broker to other replicas, so
- * that clients hardly notice the stop. Before this broker sends the request, the other in-sync replicas copy the
+ * A controlled shutdown: before a clean shutdown, the controller moves leadership from this broker to other replicas,
+ * so that clients hardly notice the stop. Before this broker sends the request, the other in-sync replicas copy the
  * acknowledged records that they lack, which usually takes one fetch. Some partitions may have no other in-sync replica
  * at the moment; this broker retries a few times, and then stops nevertheless. On the home loop; used once.
  */
@@ -74,7 +74,7 @@ public final class ControlledShutdown {
                 .brokerEpoch(brokerEpoch.getAsLong())
                 .build();
         controller.send(ControllerCall.of(request), retries.timeoutMs(), answer -> {
-            if (isReleased(answer)) {
+            if (isHandedOver(answer)) {
                 LOG.info("broker {} has handed over its leadership", brokerId);
                 done.run();
                 return;
@@ -89,7 +89,7 @@ public final class ControlledShutdown {
         });
     }
 
-    private static boolean isReleased(Optional<ApiMessage> answer) {
+    private static boolean isHandedOver(Optional<ApiMessage> answer) {
         return answer.isPresent()
                 && answer.get() instanceof ControlledShutdownResponse response
                 && response.errorCode() == ErrorCode.NONE.code()

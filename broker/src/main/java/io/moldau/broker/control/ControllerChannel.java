@@ -105,12 +105,12 @@ public final class ControllerChannel {
      * Sends a request to the controller.
      *
      * @param timeoutMs how long to retry
-     * @param answered runs once on the home loop; empty after a timeout, when the controller may or may not have
+     * @param callback runs once on the home loop; empty after a timeout, when the controller may or may not have
      *     carried out the request
      */
-    void send(ControllerCall call, long timeoutMs, Consumer<Optional<ApiMessage>> answered) {
+    void send(ControllerCall call, long timeoutMs, Consumer<Optional<ApiMessage>> callback) {
         dialer.loop().assertOnLoop();
-        PendingCall pending = new PendingCall(call, answered);
+        PendingCall pending = new PendingCall(call, callback);
         if (timeoutMs != NO_TIMEOUT) {
             pending.limit = dialer.loop().schedule(timeoutMs, () -> {
                 waiting.remove(pending);
@@ -192,24 +192,24 @@ public final class ControllerChannel {
         dialer.loop().schedule(RETRY_MS, () -> send(pending));
     }
 
-    /** A request until it is answered. */
+    /** A request that awaits its response. */
     private static final class PendingCall {
 
         private final ControllerCall call;
-        private final Consumer<Optional<ApiMessage>> answered;
+        private final Consumer<Optional<ApiMessage>> callback;
         private Loop.Timer limit = () -> {};
         private boolean ended;
 
-        PendingCall(ControllerCall call, Consumer<Optional<ApiMessage>> answered) {
+        PendingCall(ControllerCall call, Consumer<Optional<ApiMessage>> callback) {
             this.call = call;
-            this.answered = answered;
+            this.callback = callback;
         }
 
         void end(Optional<ApiMessage> answer) {
             if (!ended) {
                 ended = true;
                 limit.cancel();
-                answered.accept(answer);
+                callback.accept(answer);
             }
         }
     }

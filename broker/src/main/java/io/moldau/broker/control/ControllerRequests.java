@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Handles the controller's LeaderAndIsr, UpdateMetadata, StopReplica and DescribeLogEnds requests, on the home loop. It
  * refuses those of a former controller, and those for an earlier registration of this broker. All requests wait until
  * this broker knows its own broker epoch: a request for its previous process must not make it a leader, since a crash
- * may have lost records that this process had.
+ * may have lost records that the previous process had.
  *
  * <p>A request waits until the one before it is answered, so that clients do not see a leader that has yet to open its
  * log.
@@ -47,7 +47,7 @@ public final class ControllerRequests {
     private final Replicas replicas;
 
     /** A controller has one request in flight, and bounds those that wait on its side. */
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Queue<Runnable> queue = new ArrayDeque<>();
 
     private boolean busy;
 
@@ -73,7 +73,7 @@ public final class ControllerRequests {
      */
     public void handle(ApiMessage request, Consumer<ApiMessage> respond) {
         loop.run(() -> {
-            waiting.add(() -> checkEpoch(request, false, response -> {
+            queue.add(() -> checkEpoch(request, false, response -> {
                 respond.accept(response);
                 busy = false;
                 loop.execute(this::next); // not a recursion: thousands may wait
@@ -90,9 +90,9 @@ public final class ControllerRequests {
     }
 
     private void next() {
-        if (registered && !busy && !waiting.isEmpty()) {
+        if (registered && !busy && !queue.isEmpty()) {
             busy = true;
-            waiting.remove().run();
+            queue.remove().run();
         }
     }
 
@@ -129,7 +129,7 @@ public final class ControllerRequests {
         });
     }
 
-    /** The ZooKeeper server of this broker may lag behind. After a transaction its answers are at least as new. */
+    /** The ZooKeeper server of this broker may lag behind. A no-op transaction forces it to catch up. */
     private void sync(ApiMessage request, Consumer<ApiMessage> respond) {
         StoreOp nothing = new StoreOp.Check(StorePaths.BROKER_IDS, StoreOp.ANY_VERSION);
         store.commit(List.of(nothing), synced -> {

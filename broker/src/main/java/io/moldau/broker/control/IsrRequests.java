@@ -60,7 +60,7 @@ public final class IsrRequests implements IsrChanges {
 
     private record Key(Uuid topicId, int partition) {}
 
-    private record PendingProposal(IsrProposal proposal, Consumer<IsrAnswer> answered) {}
+    private record PendingProposal(IsrProposal proposal, Consumer<IsrAnswer> callback) {}
 
     /**
      * @param brokerEpoch of this broker's registration; read on the loop
@@ -74,14 +74,14 @@ public final class IsrRequests implements IsrChanges {
     }
 
     @Override
-    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> answered) {
+    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> callback) {
         loop.run(() -> {
             PendingProposal replaced =
-                    waiting.put(new Key(topicId, partition.partition()), new PendingProposal(proposal, answered));
+                    waiting.put(new Key(topicId, partition.partition()), new PendingProposal(proposal, callback));
             if (replaced != null) {
                 // A leader waits for its own proposals, so this one belongs to an earlier leader epoch of the same
                 // partition.
-                replaced.answered().accept(IsrAnswer.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
+                replaced.callback().accept(IsrAnswer.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
             }
             sendNext();
         });
@@ -144,19 +144,19 @@ public final class IsrRequests implements IsrChanges {
         }
         boolean again = false;
         for (Map.Entry<Key, PendingProposal> entry : batch.entrySet()) {
-            if (!settle(entry.getValue(), answers.get(entry.getKey()))) {
+            if (!tryComplete(entry.getValue(), answers.get(entry.getKey()))) {
                 again = true;
                 waiting.putIfAbsent(entry.getKey(), entry.getValue());
             }
         }
         if (again) {
-            loop.schedule(ControllerChannel.RETRY_MS, this::free);
+            loop.schedule(ControllerChannel.RETRY_MS, this::finishRequest);
         } else {
-            free();
+            finishRequest();
         }
     }
 
-    private void free() {
+    private void finishRequest() {
         busy = false;
         sendNext();
     }
@@ -165,12 +165,12 @@ public final class IsrRequests implements IsrChanges {
      * Passes the controller's result to the leader; false, to send the proposal again, without a result or after a
      * transient error.
      */
-    private static boolean settle(PendingProposal pending, @Nullable PartitionData data) {
+    private static boolean tryComplete(PendingProposal pending, @Nullable PartitionData data) {
         ErrorCode error = data == null ? ErrorCode.UNKNOWN_SERVER_ERROR : ErrorCode.of(data.errorCode());
         if (data == null || !FINAL.contains(error)) {
             return false;
         }
-        pending.answered()
+        pending.callback()
                 .accept(new IsrAnswer(error, data.leaderId(), data.leaderEpoch(), data.isr(), data.partitionEpoch()));
         return true;
     }

@@ -85,7 +85,8 @@ final class CheckpointFile {
     }
 
     /**
-     * The header of a file, or null if the file is no checkpoint of this version. Does not check the rest of the file.
+     * The header of a file, or null if the file is not a checkpoint of this version. Does not check the rest of the
+     * file.
      */
     static @Nullable CheckpointHeader header(Disk disk, String path) throws IOException {
         try (DiskFile file = disk.open(path, Access.READ)) {

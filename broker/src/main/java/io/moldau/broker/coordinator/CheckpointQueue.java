@@ -9,13 +9,13 @@ import java.util.Deque;
  */
 final class CheckpointQueue {
 
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Deque<Runnable> queue = new ArrayDeque<>();
     private boolean isRunning;
 
     /** Starts a task now, or when the tasks before it are complete. The task calls {@link #complete} at its end. */
     void submit(Runnable task) {
         if (isRunning) {
-            waiting.addLast(task);
+            queue.addLast(task);
         } else {
             isRunning = true;
             task.run();
@@ -24,7 +24,7 @@ final class CheckpointQueue {
 
     /** Starts the next task. */
     void complete() {
-        Runnable next = waiting.pollFirst();
+        Runnable next = queue.pollFirst();
         if (next == null) {
             isRunning = false;
         } else {

@@ -152,7 +152,7 @@ final class Checkpointer {
 
     private void write(CheckpointHeader header, LatestRecords latest) {
         Log log = partition.log();
-        log.inDirectory("checkpointing", (disk, directory) -> isWritten(disk, directory, header, latest), written -> {
+        log.inDirectory("checkpointing", (disk, directory) -> tryWrite(disk, directory, header, latest), written -> {
             if (Boolean.TRUE.equals(written)) {
                 checkpoints.add(header);
                 coveredOffset = header.endOffset();
@@ -168,7 +168,7 @@ final class Checkpointer {
      * A failed write is not a failure of the log directory: a disk that is too full for a checkpoint may still have
      * room for records.
      */
-    private static boolean isWritten(Disk disk, String directory, CheckpointHeader header, LatestRecords latest) {
+    private static boolean tryWrite(Disk disk, String directory, CheckpointHeader header, LatestRecords latest) {
         try {
             CheckpointFile.write(disk, directory, header, latest.values(), latest.pending());
             return true;

@@ -81,7 +81,7 @@ final class Checkpoints {
             return;
         }
         log.inDirectory(
-                "reading a checkpoint of", (disk, directory) -> isRead(disk, directory, header, sink), whole -> {
+                "reading a checkpoint of", (disk, directory) -> tryRead(disk, directory, header, sink), whole -> {
                     if (Boolean.TRUE.equals(whole)) {
                         done.accept(header, sink);
                     } else {
@@ -94,7 +94,7 @@ final class Checkpoints {
                 });
     }
 
-    private static boolean isRead(Disk disk, String directory, CheckpointHeader header, RecordSink sink) {
+    private static boolean tryRead(Disk disk, String directory, CheckpointHeader header, RecordSink sink) {
         try {
             return CheckpointFile.read(disk, directory, header, sink);
         } catch (IOException e) {
@@ -103,7 +103,7 @@ final class Checkpoints {
         }
     }
 
-    /** Receives the sink on the loop, once; without a header if there is no checkpoint and the sink is empty. */
+    /** Receives the sink on the loop, once; if there is no checkpoint, the header is null and the sink is empty. */
     @FunctionalInterface
     interface Outcome<T extends RecordSink> {
         void accept(@Nullable CheckpointHeader header, T sink);
@@ -119,14 +119,14 @@ final class Checkpoints {
         delete(old);
     }
 
-    private void delete(List<CheckpointHeader> gone) {
-        if (gone.isEmpty()) {
+    private void delete(List<CheckpointHeader> obsolete) {
+        if (obsolete.isEmpty()) {
             return;
         }
         log.inDirectory(
                 "deleting checkpoints of",
                 (disk, directory) -> {
-                    for (CheckpointHeader header : gone) {
+                    for (CheckpointHeader header : obsolete) {
                         disk.delete(directory + "/" + CheckpointFile.nameOf(header.endOffset()));
                     }
                     return true;

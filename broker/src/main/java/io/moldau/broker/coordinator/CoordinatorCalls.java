@@ -32,12 +32,12 @@ public final class CoordinatorCalls<C extends ActiveCoordinator> {
      * Calls the coordinator of an id.
      *
      * @param work runs on the coordinator's loop, and replies
-     * @param refused receives the reason, on any loop, if no coordinator serves here
+     * @param onError receives the reason, on any loop, if no coordinator serves here
      */
-    public void call(String id, Consumer<C> work, Consumer<ErrorCode> refused) {
+    public void call(String id, Consumer<C> work, Consumer<ErrorCode> onError) {
         TopicPartition partition = placement.apply(id);
         if (partition == null) {
-            refused.accept(ErrorCode.NOT_COORDINATOR);
+            onError.accept(ErrorCode.NOT_COORDINATOR);
             return;
         }
         Loop loop = partitions.shardOf(partition).loop();
@@ -45,7 +45,7 @@ public final class CoordinatorCalls<C extends ActiveCoordinator> {
             try {
                 coordinators.run(loop, partition, work);
             } catch (ApiException e) {
-                refused.accept(e.error());
+                onError.accept(e.error());
             }
         });
     }

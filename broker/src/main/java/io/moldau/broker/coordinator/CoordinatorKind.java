@@ -24,7 +24,7 @@ public interface CoordinatorKind<R, S extends CoordinatorState<R>, C extends Act
      * Starts the coordinator of a partition that this broker has begun to lead; runs on the partition's loop.
      *
      * @param state loaded from the log; the coordinator reads it from now on, and only {@code journal} changes it
-     * @param loop the partition's; a task that fails on it restarts this coordinator and harms no other
+     * @param loop the partition's loop; a task that fails on it restarts this coordinator and harms no other
      */
     C begin(TopicPartition partition, S state, Journal<R> journal, Loop loop);
 }

@@ -76,26 +76,29 @@ final class CoordinatorLoader<R, S extends CoordinatorState<R>> {
     /**
      * Loads the state, and then runs one of the callbacks once, on the loop.
      *
-     * @param failed receives the reason if the log cannot be read
+     * @param onFailure receives the reason if the log cannot be read
      */
-    void load(BiConsumer<S, Recovery> loaded, Consumer<String> failed) {
+    void load(BiConsumer<S, Recovery> onLoaded, Consumer<String> onFailure) {
         if (config.takesCheckpoints()) {
             checkpoints.readNewest(
-                    clock.wallMs(), Replay::new, (base, replay) -> replayLog(base, replay, loaded, failed));
+                    clock.wallMs(), Replay::new, (base, replay) -> replayLog(base, replay, onLoaded, onFailure));
         } else {
-            replayLog(null, new Replay(), loaded, failed);
+            replayLog(null, new Replay(), onLoaded, onFailure);
         }
     }
 
     private void replayLog(
-            @Nullable CheckpointHeader base, Replay replay, BiConsumer<S, Recovery> loaded, Consumer<String> failed) {
+            @Nullable CheckpointHeader base,
+            Replay replay,
+            BiConsumer<S, Recovery> onLoaded,
+            Consumer<String> onFailure) {
         long from = base == null ? log.logStartOffset() : base.endOffset();
         new LogReplay(log, config.loadBufferBytes(), replay).run(from, log::endOffset, result -> {
             if (result.failure() != null) {
-                failed.accept(result.failure());
+                onFailure.accept(result.failure());
                 return;
             }
-            loaded.accept(
+            onLoaded.accept(
                     replay.state,
                     new Recovery(
                             base == null ? -1 : base.endOffset(),

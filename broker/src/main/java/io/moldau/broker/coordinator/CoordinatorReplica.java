@@ -148,11 +148,11 @@ final class CoordinatorReplica<R, S extends CoordinatorState<R>, C extends Activ
     }
 
     private void activate(Phase.Loading<C> load, S state, Recovery recovery) {
-        Loop own = new ContainedLoop(loop, e -> restart(load, e));
+        Loop containedLoop = new ContainedLoop(loop, e -> restart(load, e));
         PartitionJournal<R> journal =
-                new PartitionJournal<>(partition, kind.format(), state, config.appendTimeoutMs(), clock, own);
+                new PartitionJournal<>(partition, kind.format(), state, config.appendTimeoutMs(), clock, containedLoop);
         try {
-            phase = new Phase.Active<>(load, kind.begin(partition.id(), state, journal, own), journal);
+            phase = new Phase.Active<>(load, kind.begin(partition.id(), state, journal, containedLoop), journal);
         } catch (RuntimeException e) {
             loop.onContained("starting the coordinator of " + partition.id(), e);
             journal.end();
@@ -201,7 +201,7 @@ final class CoordinatorReplica<R, S extends CoordinatorState<R>, C extends Activ
     /**
      * Runs a client's request.
      *
-     * @throws ApiException as for {@link #require}; UNKNOWN_SERVER_ERROR if the coordinator fails at it
+     * @throws ApiException as for {@link #require}; UNKNOWN_SERVER_ERROR if the coordinator throws
      */
     void run(Consumer<C> request) {
         Phase.Active<C> active = active();
@@ -235,14 +235,14 @@ final class CoordinatorReplica<R, S extends CoordinatorState<R>, C extends Activ
     /**
      * Appends the end of a producer's transaction to this log.
      *
-     * @param replicated runs on the loop, once, now or later: NONE, or the error of a partition; NOT_LEADER_OR_FOLLOWER
-     *     also while the coordinator is loading
+     * @param onReplicated runs on the loop, once, now or later: NONE, or the error of a partition;
+     *     NOT_LEADER_OR_FOLLOWER also while the coordinator is loading
      */
-    void endTransaction(TransactionMarker end, Consumer<ErrorCode> replicated) {
+    void endTransaction(TransactionMarker end, Consumer<ErrorCode> onReplicated) {
         if (phase instanceof Phase.Active<C> active) {
-            active.journal().endTransaction(end, replicated);
+            active.journal().endTransaction(end, onReplicated);
         } else {
-            replicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            onReplicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
     }
 

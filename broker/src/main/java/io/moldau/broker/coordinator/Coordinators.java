@@ -64,8 +64,8 @@ public final class Coordinators<C extends ActiveCoordinator> {
     }
 
     /**
-     * Runs a client's request on the coordinator of a partition; on its loop. A coordinator that fails at it is loaded
-     * again from its log: a request may cost one coordinator its members, but never the process.
+     * Runs a client's request on the coordinator of a partition; on its loop. A coordinator that throws is reloaded
+     * from its log: a bad request may restart one coordinator, but never the broker.
      *
      * @throws ApiException as for {@link #require}; UNKNOWN_SERVER_ERROR if the coordinator fails
      */
@@ -77,12 +77,12 @@ public final class Coordinators<C extends ActiveCoordinator> {
      * Appends a producer's COMMIT or ABORT marker to a coordinator's log, which applies or drops the producer's pending
      * records; on the partition's loop.
      *
-     * @param replicated runs on the loop, once, now or later: NONE, or the error of a partition, such as
+     * @param onReplicated runs on the loop, once, now or later: NONE, or the error of a partition, such as
      *     NOT_LEADER_OR_FOLLOWER
      */
     public void endTransaction(
-            Loop loop, TopicPartition partition, TransactionMarker end, Consumer<ErrorCode> replicated) {
-        on(loop).endTransaction(partition, end, replicated);
+            Loop loop, TopicPartition partition, TransactionMarker end, Consumer<ErrorCode> onReplicated) {
+        on(loop).endTransaction(partition, end, onReplicated);
     }
 
     /**

@@ -63,13 +63,13 @@ final class LoopCoordinators<R, S extends CoordinatorState<R>, C extends ActiveC
         return replica;
     }
 
-    void endTransaction(TopicPartition partition, TransactionMarker end, Consumer<ErrorCode> replicated) {
+    void endTransaction(TopicPartition partition, TransactionMarker end, Consumer<ErrorCode> onReplicated) {
         loop.assertOnLoop();
         CoordinatorReplica<R, S, C> replica = replicas.get(partition);
         if (replica == null) {
-            replicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            onReplicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         } else {
-            replica.endTransaction(end, replicated);
+            replica.endTransaction(end, onReplicated);
         }
     }
 

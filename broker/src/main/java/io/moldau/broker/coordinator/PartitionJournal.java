@@ -63,8 +63,8 @@ final class PartitionJournal<R> implements Journal<R> {
     }
 
     @Override
-    public void append(List<R> records, Consumer<ErrorCode> replicated) {
-        Consumer<ErrorCode> reply = error -> replicated.accept(ofCoordinator(error));
+    public void append(List<R> records, Consumer<ErrorCode> onReplicated) {
+        Consumer<ErrorCode> reply = error -> onReplicated.accept(toCoordinatorError(error));
         ByteBuffer batch = batch(records);
         if (batch == null) {
             answer(reply, ErrorCode.MESSAGE_TOO_LARGE);
@@ -77,8 +77,8 @@ final class PartitionJournal<R> implements Journal<R> {
     }
 
     @Override
-    public void appendInTransaction(TransactionalProducer producer, List<R> records, Consumer<ErrorCode> replicated) {
-        Consumer<ErrorCode> reply = error -> replicated.accept(ofCoordinator(error));
+    public void appendInTransaction(TransactionalProducer producer, List<R> records, Consumer<ErrorCode> onReplicated) {
+        Consumer<ErrorCode> reply = error -> onReplicated.accept(toCoordinatorError(error));
         ByteBuffer batch = batch(producer, records);
         if (batch == null) {
             answer(reply, ErrorCode.MESSAGE_TOO_LARGE);
@@ -93,13 +93,13 @@ final class PartitionJournal<R> implements Journal<R> {
     /**
      * Appends the end of a producer's transaction, and applies or drops its pending records.
      *
-     * @param replicated runs on the loop, once, now or later: NONE, or the partition's error
+     * @param onReplicated runs on the loop, once, now or later: NONE, or the partition's error
      */
-    void endTransaction(TransactionMarker end, Consumer<ErrorCode> replicated) {
+    void endTransaction(TransactionMarker end, Consumer<ErrorCode> onReplicated) {
         append(
                 appended -> partition.appends().endTransaction(end, timeoutMs, appended),
                 () -> state.endTransaction(end.producerId(), end.isCommit()),
-                replicated);
+                onReplicated);
     }
 
     /**
@@ -107,18 +107,18 @@ final class PartitionJournal<R> implements Journal<R> {
      *
      * @param append appends to the partition's log
      * @param replay applies the records to the state; runs only if the leader's log has them
-     * @param replicated receives the partition's error
+     * @param onReplicated receives the partition's error
      */
-    private void append(Consumer<Reply> append, Runnable replay, Consumer<ErrorCode> replicated) {
+    private void append(Consumer<Reply> append, Runnable replay, Consumer<ErrorCode> onReplicated) {
         if (ended) {
-            replicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            onReplicated.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return;
         }
         if (appending) {
             throw new IllegalStateException(partition.id() + ": an append within an append");
         }
         appending = true;
-        Reply reply = new Reply(replicated);
+        Reply reply = new Reply(onReplicated);
         append.accept(reply);
         if (!reply.isRefusal) {
             replay.run();
@@ -165,30 +165,31 @@ final class PartitionJournal<R> implements Journal<R> {
     /** The partition's reply to one append. */
     private final class Reply implements Consumer<AppendReply> {
 
-        private final Consumer<ErrorCode> replicated;
+        private final Consumer<ErrorCode> onReplicated;
 
         /** Whether the log refused the records; such a reply always arrives during the append. */
         private boolean isRefusal;
 
-        private Reply(Consumer<ErrorCode> replicated) {
-            this.replicated = replicated;
+        private Reply(Consumer<ErrorCode> onReplicated) {
+            this.onReplicated = onReplicated;
         }
 
         @Override
         public void accept(AppendReply reply) {
             isRefusal = reply.error() != ErrorCode.NONE;
-            answer(replicated, reply.error());
+            answer(onReplicated, reply.error());
         }
     }
 
     @Override
-    public void awaitReplicated(Consumer<ErrorCode> replicated) {
+    public void awaitReplicated(Consumer<ErrorCode> onReplicated) {
         if (ended) {
-            replicated.accept(ErrorCode.NOT_COORDINATOR);
+            onReplicated.accept(ErrorCode.NOT_COORDINATOR);
         } else {
             partition
                     .appends()
-                    .awaitReplicated(timeoutMs, error -> answer(own -> replicated.accept(ofCoordinator(own)), error));
+                    .awaitReplicated(
+                            timeoutMs, error -> answer(own -> onReplicated.accept(toCoordinatorError(own)), error));
         }
     }
 
@@ -197,17 +198,17 @@ final class PartitionJournal<R> implements Journal<R> {
         return partition.role().leaderEpoch();
     }
 
-    private void answer(Consumer<ErrorCode> replicated, ErrorCode error) {
+    private void answer(Consumer<ErrorCode> onReplicated, ErrorCode error) {
         ErrorCode current = ended ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error;
         if (appending) {
-            replies.addLast(() -> replicated.accept(current));
+            replies.addLast(() -> onReplicated.accept(current));
         } else {
-            loop.run(() -> replicated.accept(current));
+            loop.run(() -> onReplicated.accept(current));
         }
     }
 
-    /** The coordinator's error for a partition's error, which clients of a coordinator do not know. */
-    private static ErrorCode ofCoordinator(ErrorCode error) {
+    /** Maps a partition's error to one that the clients of a coordinator understand. */
+    private static ErrorCode toCoordinatorError(ErrorCode error) {
         return switch (error) {
             case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, UNKNOWN_TOPIC_OR_PARTITION ->
                 ErrorCode.COORDINATOR_NOT_AVAILABLE;

@@ -15,7 +15,7 @@ final class RecordKey implements Comparable<RecordKey> {
         this.bytes = bytes;
     }
 
-    /** The caller must not change them. */
+    /** The caller must not modify the array. */
     byte[] bytes() {
         return bytes;
     }

@@ -1,7 +1,7 @@
 package io.moldau.broker.coordinator;
 
 /**
- * Decides when a replica loads its state for practice: after the 1st, 2nd, 4th ... checkpoint of a loop, up to the
+ * Decides when a replica loads its state as a warm-up: after the 1st, 2nd, 4th ... checkpoint of a loop, up to the
  * 512th. The JVM needs several times as long for the first load as for a later one, whose code is compiled; and an
  * unreadable checkpoint is better discovered while another broker leads. Owned by one loop.
  */
@@ -11,7 +11,7 @@ final class WarmUps {
 
     private int checkpoints;
 
-    /** Counts a checkpoint, and returns whether a practice load follows it. */
+    /** Counts a checkpoint, and returns whether a warm-up load follows it. */
     boolean isDue() {
         if (checkpoints == LAST_CHECKPOINT) {
             return false;

@@ -48,7 +48,7 @@ final class CompletingRebalance extends GroupState {
     }
 
     @Override
-    void restarted(Member member, JoinCall call, String formerId, String formerLeader) {
+    void onStaticRejoin(Member member, JoinCall call, String formerId, String formerLeader) {
         rebalance("a static member restarted while the leader may assign partitions to its former id");
     }
 
@@ -82,7 +82,7 @@ final class CompletingRebalance extends GroupState {
         });
     }
 
-    /** The members have revoked their partitions, so others may own these by now. */
+    /** The members have revoked their partitions, so other members may own them by now. */
     @Override
     ErrorCode commit(OffsetCommitRequest request, boolean inTransaction) {
         ErrorCode error = super.commit(request, inTransaction);

@@ -57,7 +57,7 @@ record Generation(
         return of(number + 1, protocolType, members.isEmpty() ? null : members.vote(), members);
     }
 
-    /** Whether a SyncGroup request names the protocol of this generation, as far as its version has to. */
+    /** Whether a SyncGroup request names the protocol of this generation, if its version requires that. */
     boolean matches(SyncCall call) {
         String type = call.request().protocolType();
         String name = call.request().protocolName();

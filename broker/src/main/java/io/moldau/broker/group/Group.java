@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * handles the requests of clients. Owned by the partition's loop.
  *
  * <p>A group without members is not kept in memory: the {@linkplain io.moldau.broker.group.record.StoredGroups log} has
- * all of it, and the next client that joins continues from there.
+ * its whole state, and the next client that joins continues from there.
  */
 final class Group implements Sessions.Listener {
 
@@ -47,7 +47,7 @@ final class Group implements Sessions.Listener {
      * Continues a group from the log.
      *
      * @param stored null for a group that never had a generation
-     * @param onUnload runs when the group has no members and the log has all of it
+     * @param onUnload runs when the group has no members and the log has its whole state
      */
     Group(
             String id,
@@ -191,7 +191,7 @@ final class Group implements Sessions.Listener {
         members.replace(former, member);
         members.park(member, call);
         sessions.renew(member);
-        state.restarted(member, call, former.id(), formerLeader == null ? "" : formerLeader);
+        state.onStaticRejoin(member, call, former.id(), formerLeader == null ? "" : formerLeader);
     }
 
     /** Removes a member, and makes the others join again. */
@@ -238,10 +238,10 @@ final class Group implements Sessions.Listener {
     }
 
     /** Writes the generation to the log, with the assignments by member id. */
-    void store(Map<String, byte[]> assignments, Consumer<ErrorCode> replicated) {
+    void store(Map<String, byte[]> assignments, Consumer<ErrorCode> onReplicated) {
         GroupRecord record = new GroupStored(
                 id, generation.toStored(members, assignments, context.clock().wallMs()));
-        context.journal().append(List.of(record), error -> replicated.accept(GroupErrors.ofStoring(error)));
+        context.journal().append(List.of(record), error -> onReplicated.accept(GroupErrors.ofStoring(error)));
     }
 
     private void onLateSyncs(List<String> memberIds) {

@@ -54,9 +54,9 @@ final class GroupDeletions {
         }
     }
 
-    private void delete(List<GroupRecord> records, Consumer<ErrorCode> replicated) {
+    private void delete(List<GroupRecord> records, Consumer<ErrorCode> onReplicated) {
         context.metrics().add(GroupMetric.OFFSETS_DELETED, Tombstones.countOffsets(records));
-        Tombstones.append(context.journal(), records, replicated);
+        Tombstones.append(context.journal(), records, onReplicated);
     }
 
     /** The tombstones of a group's offsets and then of the group, which exists as long as it has offsets. */
@@ -121,9 +121,10 @@ final class GroupDeletions {
         }
         List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
         for (OffsetDeleteRequestTopic topic : request.topics()) {
-            ErrorCode own = isConsumed(topic.name(), subscribed) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+            ErrorCode clientError =
+                    isConsumed(topic.name(), subscribed) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
             List<OffsetDeleteResponsePartition> partitions = topic.partitions().stream()
-                    .map(partition -> new OffsetDeleteResponsePartition(partition.partitionIndex(), own.code()))
+                    .map(partition -> new OffsetDeleteResponsePartition(partition.partitionIndex(), clientError.code()))
                     .toList();
             topics.add(new OffsetDeleteResponseTopic(topic.name(), partitions));
         }

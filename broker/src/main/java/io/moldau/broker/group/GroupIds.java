@@ -4,8 +4,8 @@ package io.moldau.broker.group;
 public final class GroupIds {
 
     /**
-     * Kafka has no limit but that of its strings. Only a client that wants to fill the coordinator's memory uses longer
-     * ids.
+     * Kafka's only limit is the length of a protocol string. Only a client that wants to fill the coordinator's memory
+     * uses longer ids.
      */
     private static final int MAX_LENGTH = 8_192;
 

@@ -62,11 +62,11 @@ final class GroupOffsets {
             return;
         }
         context.metrics().add(GroupMetric.OFFSETS_COMMITTED, records.size());
-        Consumer<ErrorCode> replicated = error -> reply.accept(response(request, GroupErrors.ofCommit(error)));
+        Consumer<ErrorCode> onReplicated = error -> reply.accept(response(request, GroupErrors.ofCommit(error)));
         if (producer == null) {
-            context.journal().append(records, replicated);
+            context.journal().append(records, onReplicated);
         } else {
-            context.journal().appendInTransaction(producer, records, replicated);
+            context.journal().appendInTransaction(producer, records, onReplicated);
         }
     }
 
@@ -115,10 +115,10 @@ final class GroupOffsets {
                 partition.committedLeaderEpoch(),
                 metadata == null ? "" : metadata,
                 partition.commitTimestamp() < 0 ? nowMs : partition.commitTimestamp(),
-                retentionMs < 0 ? CommittedOffset.NO_EXPIRY : later(nowMs, retentionMs));
+                retentionMs < 0 ? CommittedOffset.NO_EXPIRY : saturatedAdd(nowMs, retentionMs));
     }
 
-    private static long later(long nowMs, long delayMs) {
+    private static long saturatedAdd(long nowMs, long delayMs) {
         return nowMs > Long.MAX_VALUE - delayMs ? Long.MAX_VALUE : nowMs + delayMs;
     }
 
@@ -129,8 +129,8 @@ final class GroupOffsets {
             List<OffsetCommitResponsePartition> partitions =
                     new ArrayList<>(topic.partitions().size());
             for (OffsetCommitRequestPartition partition : topic.partitions()) {
-                ErrorCode own = fits(partition) ? error : ErrorCode.OFFSET_METADATA_TOO_LARGE;
-                partitions.add(new OffsetCommitResponsePartition(partition.partitionIndex(), own.code()));
+                ErrorCode clientError = fits(partition) ? error : ErrorCode.OFFSET_METADATA_TOO_LARGE;
+                partitions.add(new OffsetCommitResponsePartition(partition.partitionIndex(), clientError.code()));
             }
             topics.add(new OffsetCommitResponseTopic(topic.name(), partitions));
         }
@@ -147,12 +147,12 @@ final class GroupOffsets {
         OffsetTable table = context.stored().offsets(request.groupId());
         List<OffsetFetchRequestTopics> requested = request.topics();
         // Reads the offsets before it waits, because the wait does not cover later records.
-        List<OffsetFetchResponseTopics> found = requested == null ? all(table) : some(table, requested);
+        List<OffsetFetchResponseTopics> found = requested == null ? all(table) : selectOffsets(table, requested);
         List<OffsetFetchResponseTopics> topics = requireStable ? stable(request.groupId(), found) : found;
         context.journal().awaitReplicated(error -> {
-            ErrorCode own = GroupErrors.ofReading(error);
+            ErrorCode clientError = GroupErrors.ofReading(error);
             reply.accept(new OffsetFetchResponseGroup(
-                    request.groupId(), own == ErrorCode.NONE ? topics : List.of(), own.code()));
+                    request.groupId(), clientError == ErrorCode.NONE ? topics : List.of(), clientError.code()));
         });
     }
 
@@ -170,7 +170,8 @@ final class GroupOffsets {
      * Each partition once, however often the request names it: a response can be a thousand times as large as its
      * request.
      */
-    private static List<OffsetFetchResponseTopics> some(OffsetTable table, List<OffsetFetchRequestTopics> requested) {
+    private static List<OffsetFetchResponseTopics> selectOffsets(
+            OffsetTable table, List<OffsetFetchRequestTopics> requested) {
         Set<TopicPartition> seen = new HashSet<>();
         List<OffsetFetchResponseTopics> topics = new ArrayList<>(requested.size());
         for (OffsetFetchRequestTopics topic : requested) {

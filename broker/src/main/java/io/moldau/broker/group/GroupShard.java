@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * on the partition's loop and passes on its response once, now or later, on that loop. The caller has checked that the
  * groups belong to this partition, that the client is authorized, and that topics exist.
  *
- * <p>The coordinator answers a write, and shows what it has stored, only when every in-sync replica has the records.
+ * <p>The coordinator answers a write, and exposes stored state, only when every in-sync replica has the records.
  */
 public final class GroupShard implements ActiveCoordinator {
 
@@ -121,12 +121,12 @@ public final class GroupShard implements ActiveCoordinator {
                     .build());
             return;
         }
-        List<MemberResponse> left = new ArrayList<>(request.members().size());
+        List<MemberResponse> responses = new ArrayList<>(request.members().size());
         for (MemberIdentity each : request.members()) {
             ErrorCode error = leave(request.groupId(), each);
-            left.add(new MemberResponse(each.memberId(), each.groupInstanceId(), error.code()));
+            responses.add(new MemberResponse(each.memberId(), each.groupInstanceId(), error.code()));
         }
-        reply.accept(LeaveGroupResponse.builder().members(left).build());
+        reply.accept(LeaveGroupResponse.builder().members(responses).build());
     }
 
     /** Looks up the group for each member, because the one before may have been the last member. */
@@ -183,13 +183,13 @@ public final class GroupShard implements ActiveCoordinator {
         context.loop().assertOnLoop();
         DescribedGroup described = views.describe(groupId);
         context.journal().awaitReplicated(error -> {
-            ErrorCode shown = GroupErrors.ofReading(error);
+            ErrorCode clientError = GroupErrors.ofReading(error);
             reply.accept(
-                    shown == ErrorCode.NONE
+                    clientError == ErrorCode.NONE
                             ? described
                             : DescribedGroup.builder()
                                     .groupId(groupId)
-                                    .errorCode(shown.code())
+                                    .errorCode(clientError.code())
                                     .build());
         });
     }

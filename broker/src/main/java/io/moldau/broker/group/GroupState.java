@@ -123,7 +123,7 @@ abstract sealed class GroupState permits Empty, PreparingRebalance, CompletingRe
      * @param formerId the member's id before the restart
      * @param formerLeader the leader's id before the restart
      */
-    void restarted(Member member, JoinCall call, String formerId, String formerLeader) {}
+    void onStaticRejoin(Member member, JoinCall call, String formerId, String formerLeader) {}
 
     /** Handles SyncGroup; the response may wait for the leader's assignments. */
     final void sync(SyncCall call) {

@@ -150,7 +150,7 @@ final class Member {
         return join != null;
     }
 
-    /** Whether this very request is parked, and not an equal one that arrived later. */
+    /** Whether this exact request is parked, and not an equal one that arrived later. */
     @SuppressWarnings("ReferenceEquality")
     boolean isJoiningWith(JoinCall call) {
         return join == call;
@@ -199,7 +199,7 @@ final class Member {
         deadlineMs = nowMs + sessionTimeoutMs;
     }
 
-    /** Lets the session end at that time, whatever the session timeout. */
+    /** Sets the session's deadline, regardless of the session timeout. */
     void renewUntil(long untilMs) {
         deadlineMs = untilMs;
     }

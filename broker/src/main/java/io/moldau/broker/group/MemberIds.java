@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 /** Generates member ids. Stateless. */
 final class MemberIds {
 
-    /** A member id must fit into a protocol string of 32,767 bytes, and so may a client id alone. */
+    /** A member id must fit into a protocol string of 32,767 bytes, which a client id alone can fill. */
     private static final int MAX_NAME_LENGTH = 1_024;
 
     private MemberIds() {}

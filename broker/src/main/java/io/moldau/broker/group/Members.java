@@ -114,8 +114,7 @@ final class Members {
     }
 
     /**
-     * Replaces a static member that has no parked request by its restarted self, which also becomes the leader if it
-     * was.
+     * Replaces a static member that has no parked request with its restarted instance, which inherits its leadership.
      */
     void replace(Member former, Member restarted) {
         boolean led = isLeader(former.id());
@@ -197,7 +196,7 @@ final class Members {
         return winner;
     }
 
-    /** Makes a member the leader that has joined; false if no member has. */
+    /** Chooses a leader among the members that have rejoined; false if none has. */
     boolean electLeader() {
         Member current = leader == null ? null : byId.get(leader);
         if (current != null && current.isJoining()) {

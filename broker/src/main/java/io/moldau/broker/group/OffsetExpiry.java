@@ -57,7 +57,7 @@ final class OffsetExpiry {
         return records.isEmpty() ? records : withGroup(id, records);
     }
 
-    /** Adds the tombstone of the group itself, if it has no members and no offsets but these; to the same list. */
+    /** Appends the group's own tombstone to {@code offsets} if the group has no members and no other offsets. */
     List<GroupRecord> withGroup(String id, List<GroupRecord> offsets) {
         StoredGroup stored = context.stored().group(id);
         // A group without members is in memory only if it has pending members.

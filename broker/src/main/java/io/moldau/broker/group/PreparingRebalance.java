@@ -17,7 +17,7 @@ final class PreparingRebalance extends GroupState {
     /** Members may ask for a rebalance timeout of 0. */
     private static final int MIN_RETRY_MS = 1_000;
 
-    /** Whether only time ends this state. */
+    /** Whether this is the initial rebalance, which ends only when its delay expires. */
     private boolean isFirst;
 
     private long delayMs;
@@ -33,7 +33,7 @@ final class PreparingRebalance extends GroupState {
         delayMs = members.rebalanceTimeoutMs();
     }
 
-    /** The first rebalance of a group without members before. */
+    /** The first rebalance of a previously empty group. */
     static PreparingRebalance first(Group group) {
         PreparingRebalance first = new PreparingRebalance(group);
         int timeoutMs = first.members.rebalanceTimeoutMs();
@@ -108,7 +108,9 @@ final class PreparingRebalance extends GroupState {
         maybeAdvance();
     }
 
-    /** The members that have joined count, so that the last ones to join are refused if the group is too large. */
+    /**
+     * Counts only the members that have rejoined, so that the last ones to join are refused if the group is too large.
+     */
     @Override
     boolean hasRoomFor(@Nullable Member member) {
         return (member != null && member.isJoining())
@@ -116,7 +118,7 @@ final class PreparingRebalance extends GroupState {
     }
 
     @Override
-    void restarted(Member member, JoinCall call, String formerId, String formerLeader) {
+    void onStaticRejoin(Member member, JoinCall call, String formerId, String formerLeader) {
         maybeAdvance();
     }
 

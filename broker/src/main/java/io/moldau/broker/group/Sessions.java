@@ -7,13 +7,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of one group's members, and the deadlines of its pending members. A heartbeat only writes a deadline:
- * the one timer of the group was set for the earliest deadline, and when it fires it is set again for the earliest one
- * by then.
+ * The sessions of one group's members, and the deadlines of its pending members. A heartbeat only updates a deadline.
+ * The group has one timer, which reschedules itself for the earliest deadline each time it fires.
  */
 final class Sessions {
 
-    /** Receives what has expired. */
+    /** Notified of expired members. */
     interface Listener {
         void onExpired(Member member);
 
@@ -50,7 +49,7 @@ final class Sessions {
         watch(member.deadlineMs());
     }
 
-    /** Makes sure that the timer fires by then. */
+    /** Makes sure that the timer fires by the deadline. */
     void watch(long deadlineMs) {
         long dueMs = Math.max(deadlineMs, nextCheckMs);
         if (dueMs >= timerDueMs) {

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * @param partition of {@code __consumer_offsets}
  * @param stored the state of the log, which only the journal changes
  * @param metrics of all groups on this broker
- * @param loop the partition's, on which the whole shard runs
+ * @param loop the partition's loop, on which the whole shard runs
  */
 record ShardContext(
         TopicPartition partition,

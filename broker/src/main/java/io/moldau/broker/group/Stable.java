@@ -35,7 +35,7 @@ final class Stable extends GroupState {
 
     /** The group keeps its generation, unless it would now choose another protocol (KIP-345). */
     @Override
-    void restarted(Member member, JoinCall call, String formerId, String formerLeader) {
+    void onStaticRejoin(Member member, JoinCall call, String formerId, String formerLeader) {
         if (members.vote().equals(group.generation().protocol())) {
             group.pendingSyncs().rename(formerId, member.id());
             keepAssignments(member, call, formerLeader);

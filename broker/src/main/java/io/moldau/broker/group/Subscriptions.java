@@ -18,7 +18,7 @@ final class Subscriptions {
 
     private Subscriptions() {}
 
-    /** The topics of all members; null if the members are no consumers or their metadata is malformed. */
+    /** The topics of all members; null if the members are not consumers or their metadata is malformed. */
     static @Nullable Set<String> topics(String protocolType, @Nullable String protocol, Members members) {
         if (!protocolType.equals(CONSUMER)) {
             return null;

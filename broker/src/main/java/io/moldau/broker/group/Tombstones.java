@@ -15,21 +15,22 @@ final class Tombstones {
 
     static final int BATCH = 500;
 
-    private final Consumer<ErrorCode> replicated;
+    private final Consumer<ErrorCode> onReplicated;
     private int unanswered = 1;
     private ErrorCode failure = ErrorCode.NONE;
 
-    private Tombstones(Consumer<ErrorCode> replicated) {
-        this.replicated = replicated;
+    private Tombstones(Consumer<ErrorCode> onReplicated) {
+        this.onReplicated = onReplicated;
     }
 
     /**
      * Appends all records, in order.
      *
-     * @param replicated runs once: with NONE when every in-sync replica has all records, otherwise with the first error
+     * @param onReplicated runs once: with NONE when every in-sync replica has all records, otherwise with the first
+     *     error
      */
-    static void append(Journal<GroupRecord> journal, List<GroupRecord> records, Consumer<ErrorCode> replicated) {
-        Tombstones run = new Tombstones(replicated);
+    static void append(Journal<GroupRecord> journal, List<GroupRecord> records, Consumer<ErrorCode> onReplicated) {
+        Tombstones run = new Tombstones(onReplicated);
         for (int from = 0; from < records.size() && run.failure == ErrorCode.NONE; from += BATCH) {
             run.unanswered++;
             journal.append(records.subList(from, Math.min(records.size(), from + BATCH)), run::onAnswer);
@@ -48,7 +49,7 @@ final class Tombstones {
             failure = error;
         }
         if (--unanswered == 0) {
-            replicated.accept(failure);
+            onReplicated.accept(failure);
         }
     }
 }

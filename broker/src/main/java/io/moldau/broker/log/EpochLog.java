@@ -12,13 +12,13 @@ import java.util.function.Consumer;
  * A partition's {@link LeaderEpochs} and their file. The file is written off the loop; changes during a write share the
  * next one. Owned by the log, on the partition's loop.
  *
- * <p>What the file must hold, and when:
+ * <p>The rules for writing the file:
  *
  * <ul>
- *   <li>An epoch without records is not written: a start drops every epoch that begins at the log's end. So a thousand
- *       partitions that change leaders together write nothing.
- *   <li>With its first record an epoch is written, but not forced. The file survives a kill; after a crash of the
- *       machine, everything from the recovery point on is read again, and each batch names its epoch.
+ *   <li>An epoch without records is not written: a restart drops every epoch that begins at the log's end. So a
+ *       thousand partitions that change leaders together write nothing.
+ *   <li>With its first record an epoch is written, but not forced. The file survives a kill; after a machine crash,
+ *       everything from the recovery point on is read again, and each batch names its epoch.
  *   <li>The recovery point passes the start of an epoch only once the file is forced: {@link #sync}.
  *   <li>The removal of epochs by a truncation is forced at once: no later read of the log would repeat it.
  * </ul>
@@ -28,12 +28,12 @@ final class EpochLog {
     private final LeaderEpochs epochs;
 
     /** Whether the newest epoch has no record yet. */
-    private boolean begun;
+    private boolean latestEpochIsEmpty;
 
-    /** Whether the file lacks something that a start needs. */
-    private boolean outdated;
+    /** Whether the file lacks changes that a restart needs. */
+    private boolean dirty;
 
-    /** Whether a crash of the machine may lose what the file holds, or what is being written to it. */
+    /** Whether a machine crash may lose what the file holds, or what is being written to it. */
     private boolean unforced;
 
     /** Whether the next write has to be forced. */
@@ -41,8 +41,8 @@ final class EpochLog {
 
     private boolean writing;
 
-    /** Receive whether the file was forced. At most one flush waits here. */
-    private List<Consumer<Boolean>> waiting = new ArrayList<>();
+    /** Callbacks that receive whether the file was forced. At most one flush waits here. */
+    private List<Consumer<Boolean>> syncCallbacks = new ArrayList<>();
 
     /**
      * @param changed whether {@code epochs} differ from the file
@@ -51,7 +51,7 @@ final class EpochLog {
     EpochLog(LogContext context, LeaderEpochs epochs, boolean changed, boolean durable) {
         this.context = context;
         this.epochs = epochs;
-        this.outdated = changed;
+        this.dirty = changed;
         this.unforced = changed || !durable;
     }
 
@@ -61,17 +61,17 @@ final class EpochLog {
 
     /** Notes that the next record belongs to this epoch. */
     void begin(int epoch, long endOffset) {
-        begun |= epochs.assign(epoch, endOffset);
+        latestEpochIsEmpty |= epochs.assign(epoch, endOffset);
     }
 
     /** Called after the append of a batch. */
     void appended(int epoch, long baseOffset) {
         if (epoch > epochs.latestEpoch()) {
-            begun |= epochs.assign(epoch, baseOffset);
+            latestEpochIsEmpty |= epochs.assign(epoch, baseOffset);
         }
-        if (begun) {
-            begun = false;
-            outdated = true;
+        if (latestEpochIsEmpty) {
+            latestEpochIsEmpty = false;
+            dirty = true;
             unforced = true;
             write();
         }
@@ -82,7 +82,7 @@ final class EpochLog {
      */
     void truncated(boolean changed) {
         if (changed) {
-            outdated = true;
+            dirty = true;
             unforced = true;
             forceNext = true;
             write();
@@ -90,7 +90,7 @@ final class EpochLog {
     }
 
     /**
-     * Forces the file if a crash of the machine could lose something of it.
+     * Forces the file if a machine crash could lose part of it.
      *
      * @param done receives on the loop whether the file is forced; called at once if it is already
      */
@@ -99,14 +99,14 @@ final class EpochLog {
             done.accept(true);
             return;
         }
-        waiting.add(done);
+        syncCallbacks.add(done);
         forceNext = true;
-        outdated = true;
+        dirty = true;
         write();
     }
 
     private void write() {
-        if (writing || !outdated) {
+        if (writing || !dirty) {
             return;
         }
         if (!context.dir().isOnline()) {
@@ -114,7 +114,7 @@ final class EpochLog {
             return;
         }
         boolean forced = forceNext;
-        outdated = false;
+        dirty = false;
         forceNext = false;
         unforced = !forced;
         writing = true;
@@ -139,12 +139,12 @@ final class EpochLog {
     }
 
     private void complete(boolean forced) {
-        List<Consumer<Boolean>> due = waiting;
-        waiting = new ArrayList<>();
+        List<Consumer<Boolean>> due = syncCallbacks;
+        syncCallbacks = new ArrayList<>();
         due.forEach(done -> done.accept(forced));
     }
 
-    /** Forces the file before it returns, for a clean stop. Blocks; no write may be under way. */
+    /** Forces the file before it returns, for a clean shutdown. Blocks; no write may be under way. */
     void close() throws IOException {
         if (unforced) {
             LeaderEpochFile.write(context.disk(), context.directory(), epochs.entries());

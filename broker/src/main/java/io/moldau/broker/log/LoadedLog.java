@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A log as the loader found it on disk, checked and repaired.
  *
  * @param epochsChanged whether the epochs differ from their file
- * @param highWatermark from the checkpoint, but not above the recovery point if the machine may have crashed: truncated
- *     records may be back in place of those that had replaced them
+ * @param highWatermark from the checkpoint, but not above the recovery point if the machine may have crashed: a crash
+ *     can undo a truncation and bring the old records back
  * @param recoveryPoint everything below it is durable
  */
 record LoadedLog(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The log of one partition: record batches by offset, in segments, with their leader epochs and producers. Owned by the
  * partition's loop; every method runs there unless it says otherwise.
  *
- * <p>An appended batch is in the page cache: it survives a kill of the process, not a crash of the machine. It is
+ * <p>An appended batch is in the page cache: it survives a process kill, not a machine crash. It is
  * durable once {@link #recoveryPoint()} has passed it. An I/O error takes the whole log directory offline: from then on
  * appends fail with KAFKA_STORAGE_ERROR, and reads succeed as far as the disk lets them.
  *
@@ -47,7 +47,7 @@ public final class Log {
         this.durability = state.durability();
         this.appender = new LogAppender(context, state, cursor);
         this.reader = new LogReader(context, state, cursor);
-        appender.drawJitter(config.segments());
+        appender.chooseJitter(config.segments());
     }
 
     public TopicPartition partition() {
@@ -84,7 +84,7 @@ public final class Log {
         return state.end();
     }
 
-    /** Everything below it survives a crash of the machine. */
+    /** Everything below it survives a machine crash. */
     public long recoveryPoint() {
         return durability.recoveryPoint();
     }
@@ -99,14 +99,14 @@ public final class Log {
     }
 
     /**
-     * What {@link #recoveryPoint()} has to reach before a batch that ends at {@code endOffset} may be acknowledged: a
-     * crash of the machine must lose fewer than {@code flush.messages} acknowledged records.
+     * The offset that {@link #recoveryPoint()} has to reach before a batch that ends at {@code endOffset} may be
+     * acknowledged: a machine crash must lose fewer than {@code flush.messages} acknowledged records.
      */
     public long syncedBefore(long endOffset) {
         return endOffset - config.flush().maxRecords() + 1;
     }
 
-    /** What the log remembers of its idempotent producers; only the log changes it. */
+    /** The state of the idempotent producers; only the log changes it. */
     public ProducerStates producers() {
         return state.producers().states();
     }
@@ -132,8 +132,8 @@ public final class Log {
     public void configure(TopicConfig changed) {
         context.loop().assertOnLoop();
         config = changed;
-        appender.drawJitter(changed.segments());
-        compaction().configured(changed.compaction());
+        appender.chooseJitter(changed.segments());
+        compaction().configure(changed.compaction());
     }
 
     public long sizeInBytes() {
@@ -144,7 +144,7 @@ public final class Log {
         return state.segments().size();
     }
 
-    /** When the last batch was appended; after a start, the time of the last segment's file. */
+    /** When the last batch was appended; after a restart, the time of the last segment's file. */
     public long lastAppendMs() {
         return state.segments().active().lastAppendMs();
     }
@@ -158,7 +158,7 @@ public final class Log {
         state.setHighWatermark(offset);
     }
 
-    /** Puts the high watermark into the directory's checkpoint, which is written with the next round. */
+    /** Puts the high watermark into the directory's checkpoint, which is written periodically. */
     public void checkpointHighWatermark() {
         dir().highWatermarks().set(partition(), state.highWatermark());
     }
@@ -170,8 +170,8 @@ public final class Log {
     }
 
     /**
-     * Appends a batch as the leader, which stamps offsets and epoch into the buffer. The buffer stays the caller's and
-     * may be reused at once.
+     * Appends a batch as the leader, which stamps offsets and epoch into the buffer. The caller may reuse the buffer at
+     * once.
      *
      * @param batch passed {@link io.moldau.protocol.record.BatchValidator}
      * @throws ApiException the error for the producer; the log is unchanged then
@@ -181,8 +181,8 @@ public final class Log {
     }
 
     /**
-     * Appends as the leader what a coordinator writes for a transactional producer: a transaction marker, or the
-     * offsets that a transaction commits. The buffer stays the caller's.
+     * Appends a coordinator's batch as the leader: a transaction marker, or the
+     * offsets that a transaction commits. The caller still owns the buffer.
      *
      * @throws ApiException the error for the coordinator; the log is unchanged then
      */
@@ -191,8 +191,8 @@ public final class Log {
     }
 
     /**
-     * Appends batches with the offsets and epochs of the leader's log. A batch that the end of the buffer cuts off is
-     * left out. The buffer stays the caller's.
+     * Appends batches with the offsets and epochs of the leader's log. Skips a partial batch at the end of the buffer.
+     * The caller still owns the buffer.
      *
      * @return the number of bytes appended; 0 while {@link #isTruncating()}
      * @throws ApiException OFFSET_OUT_OF_RANGE if the batches do not begin at the end of this log
@@ -202,7 +202,7 @@ public final class Log {
     }
 
     /**
-     * Describes the batches from the one that holds {@code offset} on. Reads headers only.
+     * Returns a slice that starts with the batch containing {@code offset}. Reads headers only.
      *
      * @param upperOffset nothing at or beyond it is returned
      * @param wholeFirstBatch whether to return the first batch even if it is larger than {@code maxBytes} (KIP-74)
@@ -256,7 +256,7 @@ public final class Log {
         state.startAt(offset);
     }
 
-    /** Removes every batch that reaches to {@code offset} or beyond: the log may end below it. */
+    /** Removes every batch that ends at or after {@code offset}: the log may end below it. */
     public void truncateTo(long offset, long nowMs) {
         state.truncateTo(offset, config.segments(), nowMs);
     }
@@ -283,7 +283,7 @@ public final class Log {
         return context.isClosed() || !dir().isOnline() ? 0 : state.deleteOldSegments(config, nowMs);
     }
 
-    /** Forgets the producers that have been silent for too long. */
+    /** Expires idle producers. */
     public void expireProducers() {
         state.producers().expire();
     }
@@ -308,7 +308,7 @@ public final class Log {
         durability.flush(state.end());
     }
 
-    /** Flushes and closes the log, as a clean stop does; no other method may be called afterwards. */
+    /** Flushes and closes the log, as a clean shutdown does; no other method may be called afterwards. */
     public void close(Runnable done) {
         compaction().stop();
         context.close(() -> context.inBackground("closing", state::close, closed -> done.run()));

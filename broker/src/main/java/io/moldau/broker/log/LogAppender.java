@@ -35,17 +35,17 @@ final class LogAppender {
     AppendResult asLeader(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
         context.requireWritable();
         requireFits(batch.sizeInBytes(), config);
-        DuplicateBatch before = state.producers().states().check(batch);
-        if (before != null) {
-            long timeMs = config.timestamps().logAppendTime() ? before.timestamp() : RecordBatch.NO_TIMESTAMP;
-            return new AppendResult(before.baseOffset(), before.lastOffset(), timeMs, true);
+        DuplicateBatch duplicate = state.producers().states().check(batch);
+        if (duplicate != null) {
+            long timeMs = config.timestamps().logAppendTime() ? duplicate.timestamp() : RecordBatch.NO_TIMESTAMP;
+            return new AppendResult(duplicate.baseOffset(), duplicate.lastOffset(), timeMs, true);
         }
         return stampAndAppend(batch, leaderEpoch, config, nowMs);
     }
 
     /**
-     * Appends what a coordinator writes for a transactional producer. Limits on size do not hold for a marker: it has
-     * to come.
+     * Appends a coordinator's transactional batch. Markers are exempt from size limits: a transaction must be able to
+     * end.
      */
     AppendResult asCoordinator(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
         context.requireWritable();
@@ -73,7 +73,7 @@ final class LogAppender {
     }
 
     /**
-     * Appends batches as the leader has them.
+     * Appends the leader's batches unchanged.
      *
      * @return the number of bytes appended; 0 while a truncation is pending
      */
@@ -104,7 +104,7 @@ final class LogAppender {
             throw context.dir().fail("appending to " + context.partition(), e);
         }
         if (roll) {
-            drawJitter(limits);
+            chooseJitter(limits);
         }
         state.append(batch, roll, limits, nowMs);
     }
@@ -121,7 +121,7 @@ final class LogAppender {
                         || active.ageMs(cursor, batch.maxTimestamp(), nowMs) > limits.maxAgeMs() - jitterMs);
     }
 
-    void drawJitter(TopicConfig.Segments limits) {
+    void chooseJitter(TopicConfig.Segments limits) {
         long maxMs = Math.min(limits.maxJitterMs(), limits.maxAgeMs());
         jitterMs = maxMs <= 0 ? 0 : context.services().random().nextLong(maxMs);
     }

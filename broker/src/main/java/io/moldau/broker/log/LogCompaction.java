@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The compaction of one log: up to which offset it is clean, what may be cleaned, and the cleaning that is running, of
- * which there is one at a time. Owned by the log, on the partition's loop.
+ * The compaction of one log: tracks the first dirty offset, finds the cleanable range, and runs one cleaning at a time.
+ * Owned by the log, on the partition's loop.
  *
  * <p>Only records that are below the last stable offset and durable are cleaned: no truncation, crash or abort may take
  * away the record that made an older one superfluous.
@@ -34,10 +34,10 @@ public final class LogCompaction {
     private final LogContext context;
     private final LogState state;
     private final BatchCursor cursor;
-    private @Nullable LogCleaning running;
+    private @Nullable LogCleaning currentCleaning;
     private boolean stopped;
 
-    /** Damage that no cleaning can pass: the log is not cleaned until the broker restarts. */
+    /** Describes the corruption that the cleaner found, if any: the log is not cleaned until the broker restarts. */
     private @Nullable String damage;
 
     LogCompaction(LogContext context, LogState state, BatchCursor cursor) {
@@ -66,7 +66,7 @@ public final class LogCompaction {
         context.loop().assertOnLoop();
         if (!rules.enabled()
                 || stopped
-                || running != null
+                || currentCleaning != null
                 || damage != null
                 || state.segments().size() < 2) {
             return null;
@@ -96,16 +96,16 @@ public final class LogCompaction {
      */
     public void clean(TopicConfig config, CleanerLimits limits, Consumer<CleaningResult> done) {
         long nowMs = limits.clock().wallMs();
-        CleanableRange part = cleanableRange(config.compaction(), nowMs);
-        if (part == null) {
+        CleanableRange range = cleanableRange(config.compaction(), nowMs);
+        if (range == null) {
             done.accept(CleaningResult.NONE);
             return;
         }
-        running = new LogCleaning(context, target, state.segments(), config, limits, part, nowMs, done);
-        running.start();
+        currentCleaning = new LogCleaning(context, target, state.segments(), config, limits, range, nowMs, done);
+        currentCleaning.start();
     }
 
-    /** What the running cleaning reads of this log and changes in it. */
+    /** The running cleaning's access to this log. */
     private final CleaningTarget target = new CleaningTarget() {
         @Override
         public Map<Long, LastBatch> lastBatches() {
@@ -113,8 +113,9 @@ public final class LogCompaction {
         }
 
         @Override
-        public void replace(List<Segment> row, SegmentDraft draft, TopicConfig.Segments limits) throws IOException {
-            state.replace(row, draft, limits);
+        public void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits)
+                throws IOException {
+            state.replace(oldSegments, draft, limits);
         }
 
         @Override
@@ -130,7 +131,7 @@ public final class LogCompaction {
 
         @Override
         public void ended() {
-            running = null;
+            currentCleaning = null;
         }
     };
 
@@ -144,7 +145,7 @@ public final class LogCompaction {
         if (lowered) {
             checkpoint().set(context.partition(), endOffset);
         }
-        LogCleaning cleaning = running;
+        LogCleaning cleaning = currentCleaning;
         if (cleaning != null && cleaning.endOffset() > endOffset) {
             cleaning.abort();
         }
@@ -152,18 +153,18 @@ public final class LogCompaction {
         return lowered;
     }
 
-    /** Called after a changed configuration: a topic that is no longer compacted loses nothing more. */
-    void configured(TopicConfig.Compaction rules) {
-        if (!rules.enabled() && running != null) {
-            running.abort();
+    /** Applies a configuration change: aborts the cleaning if the topic is no longer compacted. */
+    void configure(TopicConfig.Compaction rules) {
+        if (!rules.enabled() && currentCleaning != null) {
+            currentCleaning.abort();
         }
     }
 
     /** Aborts the running cleaning and starts no other. */
     void stop() {
         stopped = true;
-        if (running != null) {
-            running.abort();
+        if (currentCleaning != null) {
+            currentCleaning.abort();
         }
     }
 }

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What of a log survives a crash of the machine. Flushes run off the loop, one at a time; requests that arrive during a
+ * Flushes a log and tracks its recovery point. Flushes run off the loop, one at a time; requests that arrive during a
  * flush share the next one. Owned by the log, on the partition's loop.
  *
  * <p>Invariant: everything below the recovery point was forced, together with the leader epochs, the directory entries
- * and the topic id that a start needs to use it, and was not truncated since.
+ * and the topic id that a restart needs to use it, and was not truncated since.
  *
- * <p>An empty log forces nothing: if a crash takes its directory, the controller's next request creates it again. So a
+ * <p>An empty log forces nothing: if a crash loses its directory, the controller's next request creates it again. So a
  * thousand logs are created without waiting for the disk. The first record forces the directory and the topic id;
- * without the id, its records could pass for those of a later topic with the same name.
+ * without the id, its records could be mistaken for records of a later topic with the same name.
  */
 final class LogDurability {
     private final LogContext context;
@@ -34,7 +34,7 @@ final class LogDurability {
 
     private boolean flushing;
 
-    /** Whether records above the recovery point were noticed, and when, on the monotonic clock. */
+    /** Whether the log has unflushed records, and since when, on the monotonic clock. */
     private boolean unflushed;
 
     private long unflushedSinceMs;
@@ -45,7 +45,7 @@ final class LogDurability {
     /** Counts truncations: a flush that started before one proves nothing about the records appended after it. */
     private int truncations;
 
-    /** Truncations that a crash of the machine might undo. */
+    /** Truncations that a machine crash might undo. */
     private int pendingTruncations;
 
     /**
@@ -98,7 +98,7 @@ final class LogDurability {
         context.disk().syncDirectory("");
     }
 
-    /** Starts a flush if more records are unflushed, or for longer, than the topic allows. */
+    /** Starts a flush if the unflushed records have reached {@code flush.messages} or {@code flush.ms}. */
     void maybeFlush(long endOffset, long maxRecords, long maxAgeMs) {
         if (endOffset <= recoveryPoint) {
             unflushed = false;
@@ -136,14 +136,14 @@ final class LogDurability {
         context.inBackground(
                 "flushing",
                 () -> {
-                    long begunNs = context.clock().nanos();
+                    long startNs = context.clock().nanos();
                     force(handles, withDirectory);
-                    context.services().flushes().accept((context.clock().nanos() - begunNs) / 1_000);
+                    context.services().flushes().accept((context.clock().nanos() - startNs) / 1_000);
                     return target;
                 },
                 forced -> {
                     if (forced == null) {
-                        ended();
+                        onFlushEnded();
                         return;
                     }
                     directoryRequested = true;
@@ -152,12 +152,12 @@ final class LogDurability {
                         if (epochsForced && truncations == truncationsBefore) {
                             raiseRecoveryPoint(target);
                         }
-                        ended();
+                        onFlushEnded();
                     });
                 });
     }
 
-    private void ended() {
+    private void onFlushEnded() {
         flushing = false;
         onFlushed.run();
         flush(recoveryPoint);
@@ -196,7 +196,7 @@ final class LogDurability {
         }
     }
 
-    /** Makes everything durable before it returns, for a clean stop. Blocks; no background task may be pending. */
+    /** Makes everything durable before it returns, for a clean shutdown. Blocks; no background task may be pending. */
     void flushNow(long endOffset) throws IOException {
         epochs.close();
         if (endOffset > recoveryPoint) {
@@ -206,8 +206,8 @@ final class LogDurability {
     }
 
     /**
-     * Called after a truncation. The checkpoint of the high watermark follows at once: a restart after a kill would
-     * take a log that ends below it for one that has lost records.
+     * Called after a truncation. Lowers the checkpointed high watermark at once: if the log ended below it, recovery
+     * would conclude that records were lost.
      *
      * @return whether that lowers a checkpoint
      */
@@ -236,9 +236,8 @@ final class LogDurability {
 
     /**
      * Starts to make a truncation durable. A follower appends nothing before that is done: otherwise a restart after a
-     * crash of the machine could find the truncated records again, with records of later epochs after them. It could
-     * also trust, below the old recovery point, records that were never forced, and the cleaner could take them for
-     * clean.
+     * machine crash could find the truncated records again, with records of later epochs after them. It could also
+     * trust, below the old recovery point, records that were never forced, and the cleaner could treat them as clean.
      *
      * @param lowered whether a checkpoint went down
      */

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and opens logs. After a clean stop the loader checks only the last batches; otherwise it reads everything
+ * Creates and opens logs. After a clean shutdown the loader checks only the last batches; otherwise it reads everything
  * from the recovery point on and truncates the log at the first damage. Damaged files beside the segments are rebuilt
  * or dropped, with a warning: they never keep a log from opening.
  *
@@ -68,23 +68,23 @@ public final class LogLoader {
         boolean clean = lastRun == LastShutdown.CLEAN;
         long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
         Set<String> files = new StaleFiles(disk, directory, recovery.cursor()).clear();
-        List<EpochStart> written = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
-        var epochs = new LeaderEpochs(written == null ? List.of() : written);
+        List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
+        var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
         if (context.dir().lacksTransactions()) {
-            distrustTransactions(context, segments);
+            invalidateTransactionIndexes(context, segments);
         }
         // A log with durable records has durable epochs, unless a crash has emptied the file, or it was deleted.
-        boolean epochsLost = written == null
-                || (written.isEmpty()
+        boolean epochsLost = storedEpochs == null
+                || (storedEpochs.isEmpty()
                         && segments.sizeInBytes() > 0
                         && (clean || recoveryPoint > segments.first().baseOffset()));
         if (segments.size() > 0) {
-            // The format of records never went back, so old records are at the beginning.
+            // The record format is never downgraded, so old records are at the beginning.
             segments.first().start(recovery.cursor(), 0, segments.first().sizeInBytes());
             recovery.cursor().refuseOldFormat();
             if (lastRun == LastShutdown.CRASHED) {
-                // Truncated batches may be back in place of those for which the later epochs were written.
+                // The crash may have undone a truncation, so the later epochs may not match the batches.
                 epochs.truncateFromEnd(recoveryPoint);
             }
             check(context, config, segments, epochs, lastRun);
@@ -111,7 +111,7 @@ public final class LogLoader {
         long durable = clean ? endOffset : Math.min(endOffset, recoveryPoint);
         context.dir().recoveryPoints().set(context.partition(), durable);
         long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
-        boolean epochsChanged = written == null || !written.equals(epochs.entries());
+        boolean epochsChanged = storedEpochs == null || !storedEpochs.equals(epochs.entries());
         Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? readTopicId(context) : null;
         return new LoadedLog(
                 segments,
@@ -127,7 +127,7 @@ public final class LogLoader {
     /**
      * Compaction that ignored transactions may have kept aborted records and dropped committed ones: it starts again.
      */
-    private static void distrustTransactions(LogContext context, SegmentList segments) {
+    private static void invalidateTransactionIndexes(LogContext context, SegmentList segments) {
         segments.all().forEach(segment -> segment.transactions().markIncomplete());
         if (context.dir().cleanerOffsets().get(context.partition(), 0) > 0) {
             context.dir().cleanerOffsets().set(context.partition(), 0);
@@ -173,30 +173,32 @@ public final class LogLoader {
             Segment segment = segments.get(i);
             Segment next = segments.after(i);
             if (recovery.isUnsafe(segment, next == null, clean, recoveryPoint)) {
-                CorruptTail cut = recovery.recover(
+                CorruptTail corruptTail = recovery.recover(
                         segment,
                         next == null ? Long.MAX_VALUE : next.baseOffset(),
                         next != null || mayHaveGaps,
                         config.segments().indexIntervalBytes(),
                         batch -> epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset()));
                 recovered++;
-                // Gaps show that the log is compacted here, also where a checkpoint is missing or the leader did it.
+                // Gaps show that the log is compacted here, even if the checkpoint is missing or the leader compacted
+                // it.
                 foundGap |= recovery.foundGap();
-                if (cut == null
+                if (corruptTail == null
                         && lastRun == LastShutdown.CRASHED
                         && !foundGap
                         && next != null
                         && next.baseOffset() > cleanedOffset) {
-                    cut = lostTail(segment, next);
+                    corruptTail = lostTail(segment, next);
                 }
-                if (cut != null) {
-                    LOG.warn("{} in {}: {}", context.partition(), context.dir(), cut);
-                    if (next != null || !cut.tornWrite()) {
+                if (corruptTail != null) {
+                    LOG.warn("{} in {}: {}", context.partition(), context.dir(), corruptTail);
+                    if (next != null || !corruptTail.tornWrite()) {
                         markLostWrites(context);
                     }
-                    // The segments after the damage first: without them, a kill leaves the damage for the next start.
+                    // Drop the later segments first: if the process dies in between, the next startup still finds the
+                    // damage.
                     dropAfter(context, segments, i);
-                    segment.cutAt(cut.position());
+                    segment.cutAt(corruptTail.position());
                 }
                 if (segments.after(i) != null) {
                     segment.seal();
@@ -216,7 +218,7 @@ public final class LogLoader {
         }
     }
 
-    /** A crash can take the last batches of a segment and leave the next segment; null if none are missing. */
+    /** A crash can lose the last batches of a segment but keep the next segment; null if none are missing. */
     private static @Nullable CorruptTail lostTail(Segment segment, Segment next) {
         if (segment.endOffset() == next.baseOffset()) {
             return null;
@@ -234,7 +236,8 @@ public final class LogLoader {
     }
 
     /**
-     * An offset that the log had reached for certain. After a clean stop that is its end; a high watermark may be old.
+     * An offset that the log had reached for certain. After a clean shutdown that is its end; a high watermark may be
+     * old.
      */
     private static long knownEnd(LogContext context, boolean clean) {
         return clean

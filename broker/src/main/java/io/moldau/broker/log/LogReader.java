@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds batches and records in a log's segments. A damaged batch on the way answers CORRUPT_MESSAGE; an I/O error takes
+ * Finds batches and records in a log's segments. A damaged batch results in CORRUPT_MESSAGE; an I/O error takes
  * the directory offline. Owned by the log.
  */
 final class LogReader {
@@ -30,7 +30,7 @@ final class LogReader {
     private final BatchCursor cursor;
 
     /** The damage logged last: a consumer that cannot pass it sends the same fetch again and again. */
-    private @Nullable String logged;
+    private @Nullable String lastLoggedError;
 
     LogReader(LogContext context, LogState state, BatchCursor cursor) {
         this.context = context;
@@ -143,8 +143,8 @@ final class LogReader {
 
     private ApiException corrupt(CorruptSegmentException damage) {
         String message = String.valueOf(damage.getMessage());
-        if (!message.equals(logged)) {
-            logged = message;
+        if (!message.equals(lastLoggedError)) {
+            lastLoggedError = message;
             LOG.error("{}: {}", context.partition(), message);
         }
         return new ApiException(ErrorCode.CORRUPT_MESSAGE, message);

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a log consists of: its segments, the three offsets that bound it, its leader epochs and its producers. An
+ * The state of a log: its segments, the three offsets that bound it, its leader epochs and its producers. An
  * operation that changes several of them is one method here, which changes them in the order that survives a failure or
  * a kill in between. Owned by the log, on the partition's loop.
  *
- * <p>Invariants: {@code start <= highWatermark <= end}; epochs and producers are those of the records below {@code
+ * <p>Invariants: {@code start <= highWatermark <= end}; epochs and producers reflect the records below {@code
  * end}. A failure in the middle of an operation takes the log directory offline, so nothing is appended to parts that
  * disagree.
  */
@@ -125,8 +125,8 @@ final class LogState {
             buffer.limit(batch.position() + batch.sizeInBytes()).position(batch.position());
             Segment active = segments.active();
             active.write(buffer, limits.indexIntervalBytes());
-            // The batch is in the file: its offsets are taken before anything else may fail, lest another batch gets
-            // them (KAFKA-7866).
+            // The batch is in the file: advance the end offset before anything else can fail, or the next batch would
+            // reuse its offsets (KAFKA-7866).
             end = batch.nextOffset();
             active.added(batch, nowMs, limits.indexIntervalBytes());
             producers.appended(batch, active);
@@ -135,7 +135,7 @@ final class LogState {
         } catch (IOException e) {
             throw context.dir().fail("appending to " + context.partition(), e);
         } catch (RuntimeException e) {
-            // The files and this state may differ now, which no error to one client repairs.
+            // The files and this state may differ now, so failing just this request is not enough.
             throw e instanceof ApiException ? e : new BrokenStateException("the log of " + context.partition(), e);
         } finally {
             buffer.limit(oldLimit).position(oldPosition);
@@ -160,11 +160,11 @@ final class LogState {
         return Segment.create(context.disk(), context.directory(), baseOffset, limits.maxIndexBytes(), nowMs);
     }
 
-    /** Removes every batch that reaches to {@code offset} or beyond: the log may end below it. */
+    /** Removes every batch that ends at or after {@code offset}: the log may end below it. */
     void truncateTo(long offset, TopicConfig.Segments limits, long nowMs) {
         context.requireWritable();
         if (offset >= end) {
-            // An epoch that began here and has no record may not be one of the leader's: the logs would never agree.
+            // Drop an empty last epoch: the leader may not know it, and the logs would then never agree.
             epochs.truncated(epochs.epochs().truncateFromEnd(end));
             return;
         }
@@ -178,7 +178,7 @@ final class LogState {
             last.unseal();
             last.truncateTo(cursor, offset);
             long newEnd = last.endOffset();
-            // Producers before the end offset: once that is lower, the next batch may be appended (KAFKA-12153).
+            // Rebuild producers first: once the end offset is lowered, the next batch may be appended (KAFKA-12153).
             producers.rebuild(segments, cursor, newEnd);
             end = newEnd;
             highWatermark = Math.min(highWatermark, newEnd);
@@ -297,17 +297,17 @@ final class LogState {
         retire(old, limits);
     }
 
-    /** Replaces segments by the draft that a cleaner made of them. */
-    void replace(List<Segment> row, SegmentDraft draft, TopicConfig.Segments limits) throws IOException {
-        long endOffset = row.get(row.size() - 1).endOffset();
+    /** Replaces consecutive segments with their cleaned copy. */
+    void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits) throws IOException {
+        long endOffset = oldSegments.get(oldSegments.size() - 1).endOffset();
         draft.commit();
-        retire(row, limits);
+        retire(oldSegments, limits);
         Segment cleaned = draft.putInPlace(endOffset, limits.maxIndexBytes());
-        segments.replace(row, cleaned);
+        segments.replace(oldSegments, cleaned);
         producers.mergedBetween(cleaned.baseOffset(), endOffset);
     }
 
-    /** Renames the files of segments now, so that no start finds them, and deletes them after the topic's delay. */
+    /** Renames the files of segments now, so that no restart finds them, and deletes them after the topic's delay. */
     private void retire(List<Segment> old, TopicConfig.Segments limits) throws IOException {
         var paths = new ArrayList<String>();
         for (Segment segment : old) {
@@ -324,7 +324,7 @@ final class LogState {
         }
     }
 
-    /** Flushes and closes everything, as a clean stop does, unless the directory is offline. Blocks. */
+    /** Flushes and closes everything, as a clean shutdown does, unless the directory is offline. Blocks. */
     boolean close() throws IOException {
         if (!context.dir().isOnline()) {
             abandon();

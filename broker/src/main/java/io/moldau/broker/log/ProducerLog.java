@@ -50,8 +50,8 @@ final class ProducerLog {
     }
 
     /**
-     * Writes the snapshot of a clean stop, so that the next start need not read the active segment. Not forced: if a
-     * crash of the machine loses it, the snapshot of the last roll and the records after it say the same.
+     * Writes the snapshot of a clean shutdown, so that the next startup need not read the active segment. Not forced:
+     * if a machine crash loses it, the snapshot of the last roll and the records after it yield the same state.
      */
     void close(long endOffset, boolean hasRecords) throws IOException {
         if (hasRecords && !snapshots.has(endOffset)) {
@@ -59,9 +59,7 @@ final class ProducerLog {
         }
     }
 
-    /**
-     * Called after the append of a batch to a segment, whose index gets the transaction that the batch aborts, if any.
-     */
+    /** Applies an appended batch. If it aborts a transaction, adds that transaction to the segment's index. */
     void appended(RecordBatch batch, Segment segment) throws IOException {
         AbortedTransaction aborted = states.appended(batch);
         if (aborted != null) {
@@ -70,10 +68,10 @@ final class ProducerLog {
     }
 
     /**
-     * Makes the states those of the log below {@code endOffset}: from the newest snapshot, then from the batches after
+     * Rebuilds the producer states up to {@code endOffset}: from the newest snapshot, then from the batches after
      * it. Segments without a complete index of aborted transactions get one on the way.
      *
-     * <p>Batches below the log's start count as well: the marker of a transaction that a snapshot has as open may be
+     * <p>Batches below the log's start count as well: the marker of a transaction that is open in the snapshot may be
      * among them.
      */
     void rebuild(SegmentList segments, BatchCursor cursor, long endOffset) throws IOException {
@@ -92,9 +90,7 @@ final class ProducerLog {
         }
     }
 
-    /**
-     * The base offset of the first segment whose index of aborted transactions is incomplete, or the largest number.
-     */
+    /** The base offset of the first segment whose index of aborted transactions is incomplete, or {@code MAX_VALUE}. */
     private static long firstWithoutIndex(SegmentList segments) {
         for (Segment segment : segments.all()) {
             if (!segment.transactions().isComplete()) {
@@ -127,7 +123,7 @@ final class ProducerLog {
         }
     }
 
-    /** Forgets the producers that have been silent for too long. */
+    /** Expires idle producers. */
     void expire() {
         states.expire(
                 context.clock().monotonicMs(),
@@ -140,7 +136,7 @@ final class ProducerLog {
         snapshots.deleteAll();
     }
 
-    /** Called after the replacement of all segments between two offsets by one: only segments have snapshots. */
+    /** Called after the cleaner merges the segments between two offsets: snapshots exist only at segment boundaries. */
     void mergedBetween(long startOffset, long endOffset) throws IOException {
         snapshots.deleteBetween(startOffset, endOffset);
     }

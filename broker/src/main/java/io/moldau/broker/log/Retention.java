@@ -16,7 +16,7 @@ final class Retention {
     private final long highWatermark;
     private final long nowMs;
 
-    /** Bytes beyond the topic's limit, those of segments that were decided already not included. */
+    /** Bytes beyond the topic's limit, not counting the segments already visited. */
     private long excessBytes;
 
     /**
@@ -42,9 +42,9 @@ final class Retention {
         return count;
     }
 
-    /** The decision about every segment, also after the first that stays. */
+    /** The decision for every segment, including those after the first retained one. */
     List<SegmentRetention> explain(SegmentList segments, BatchCursor cursor) throws IOException {
-        List<SegmentRetention> explained = new ArrayList<>(segments.size());
+        List<SegmentRetention> decisions = new ArrayList<>(segments.size());
         boolean isBehind = false;
         long dueMs = -1;
         for (int i = 0; i < segments.size(); i++) {
@@ -56,7 +56,7 @@ final class Retention {
             if (dependsOnAge()) {
                 dueMs = Math.max(dueMs, ageStartMs + rules.maxAgeMs());
             }
-            explained.add(new SegmentRetention(
+            decisions.add(new SegmentRetention(
                     segment.baseOffset(),
                     segment.endOffset(),
                     segment.sizeInBytes(),
@@ -67,7 +67,7 @@ final class Retention {
                     bytesUntilDue));
             isBehind |= !reason.isDeletable();
         }
-        return explained;
+        return decisions;
     }
 
     private static long maxTimestamp(Segment segment, BatchCursor cursor) throws IOException {

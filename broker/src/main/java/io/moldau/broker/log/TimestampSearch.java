@@ -29,7 +29,7 @@ final class TimestampSearch {
     /** The bytes that one search may read and decompress: several batches of usual size, some tens of milliseconds. */
     static final int MAX_BYTES = 16 << 20;
 
-    /** A header counts as this many bytes: passing over it takes as long as decompressing them. */
+    /** A header counts as this many bytes: skipping it takes as long as decompressing that much. */
     private static final int HEADER_COST_BYTES = 256;
 
     private final SegmentList segments;
@@ -70,7 +70,9 @@ final class TimestampSearch {
         return null;
     }
 
-    /** The first record with the largest timestamp, or the youngest one of the batch whose header claims to have it. */
+    /**
+     * The first record with the largest timestamp, or the newest record of the batch whose header claims to have it.
+     */
     @Nullable
     TimestampedOffset maxTimestamp() throws IOException {
         Segment newest = null;

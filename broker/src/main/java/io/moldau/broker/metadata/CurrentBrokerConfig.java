@@ -40,7 +40,7 @@ public final class CurrentBrokerConfig implements Supplier<BrokerConfig> {
         return current;
     }
 
-    /** Notifies {@code listener} of each change, on the store's loop. Called at start only. */
+    /** Notifies {@code listener} of each change, on the store's loop. Called at startup only. */
     public void listen(Consumer<BrokerConfig> listener) {
         listeners.add(listener);
     }

@@ -162,9 +162,9 @@ public final class MetadataCache {
     private static List<String> deleted(UpdateMetadataRequest request, MetadataImage before, MetadataImage next) {
         List<String> deleted = new ArrayList<>(0);
         for (UpdateMetadataTopicState state : request.topicStates()) {
-            TopicMetadata was = before.topic(state.topicName());
-            TopicMetadata is = next.topic(state.topicName());
-            if (was != null && (is == null || !was.mayHave(is.id()))) {
+            TopicMetadata oldTopic = before.topic(state.topicName());
+            TopicMetadata newTopic = next.topic(state.topicName());
+            if (oldTopic != null && (newTopic == null || !oldTopic.mayHave(newTopic.id()))) {
                 deleted.add(state.topicName());
             }
         }

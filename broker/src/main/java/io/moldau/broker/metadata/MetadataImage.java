@@ -91,10 +91,7 @@ public record MetadataImage(
         return new MetadataImage(controllerId, brokers, topics, names, isComplete);
     }
 
-    /**
-     * This image with the new leaders of a LeaderAndIsr request, for partitions that it has and that brokers other than
-     * this one lead.
-     */
+    /** This image with the new leaders of a LeaderAndIsr request, for known partitions that other brokers lead. */
     MetadataImage withOtherLeaders(LeaderAndIsrRequest request, int brokerId) {
         HashPMap<String, TopicMetadata> next = topics;
         for (LeaderAndIsrTopicState state : request.topicStates()) {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands out producer ids from blocks that belong to this broker alone. It requests the first block with the first id,
+ * Hands out producer ids from blocks that belong to this broker alone. It requests the first block on first use,
  * and the next block when the current one is nearly used up, so that producers do not wait. Belongs to one loop; any
  * thread may call {@link #take}.
  */
@@ -44,14 +44,14 @@ public final class ProducerIds {
         this.allocator = allocator;
     }
 
-    /** Passes an id to {@code taken}, on the loop; empty if none is available at the moment. */
-    public void take(Consumer<OptionalLong> taken) {
+    /** Passes an id to {@code callback}, on the loop; empty if none is available at the moment. */
+    public void take(Consumer<OptionalLong> callback) {
         loop.run(() -> {
             if (waiting.size() >= MAX_WAITING) {
-                taken.accept(OptionalLong.empty());
+                callback.accept(OptionalLong.empty());
                 return;
             }
-            waiting.add(taken);
+            waiting.add(callback);
             serve();
         });
     }

@@ -21,7 +21,7 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     private final List<ConfigFeed.Listener> listeners = new ArrayList<>();
     private volatile HashPMap<ConfigEntity, Map<String, String>> stored = HashTreePMap.empty();
 
-    /** @param loop the store's */
+    /** @param loop the store's loop */
     public StoredConfigs(Loop loop) {
         this.loop = loop;
     }
@@ -33,7 +33,7 @@ public final class StoredConfigs implements ConfigFeed.Listener {
 
     /**
      * Notifies {@code listener} of all settings now and of each later change, after the listeners registered before it.
-     * Called at start only, on the store's loop.
+     * Called at startup only, on the store's loop.
      */
     public void listen(ConfigFeed.Listener listener) {
         stored.forEach((entity, config) -> listener.onConfig(entity, Optional.of(config)));

@@ -63,7 +63,7 @@ public final class TopicConfigs {
         return now.topics().getOrDefault(topic, now.defaults());
     }
 
-    /** Notifies {@code listener} of each change. Called at start only. */
+    /** Notifies {@code listener} of each change. Called at startup only. */
     public void listen(Listener listener) {
         listeners.add(listener);
     }

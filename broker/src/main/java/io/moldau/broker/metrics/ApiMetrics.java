@@ -18,8 +18,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * {@code RequestMetrics}: times and sizes of the requests of each API from the start, counts of versions and errors
- * from the first one on. On the ticking thread.
+ * {@code RequestMetrics}: the times and sizes of each API are registered at startup, the meter of a version or an error
+ * when it first occurs. On the metrics thread.
  */
 final class ApiMetrics {
 
@@ -27,14 +27,14 @@ final class ApiMetrics {
     private static final List<String> VARIANTS =
             List.of("FetchConsumer", "FetchFollower", "AddPartitionsToTxnVerification");
 
-    /** The last API that Kafka's brokers with ZooKeeper have; there is no need for zeros of later ones. */
+    /** The last API that Kafka's brokers with ZooKeeper have; later APIs get no metrics. */
     private static final int LAST_API = ApiKey.CONSUMER_GROUP_DESCRIBE.id();
 
     private static final Set<String> WITH_RECORDS = Set.of("Produce", "Fetch");
 
     private final List<ListenerMetrics> listeners;
     private final MetricGroup group;
-    private final Set<String> counted = new HashSet<>();
+    private final Set<String> registeredMeters = new HashSet<>();
     private final Set<Kind> deprecated = new HashSet<>();
 
     ApiMetrics(List<ListenerMetrics> listeners, MetricTable table) {
@@ -113,7 +113,7 @@ final class ApiMetrics {
 
     private void count(String request, ToLongFunction<RequestMetrics> count, String metric, String tag, String value) {
         LongSupplier sum = () -> of(request).mapToLong(count).sum();
-        if (sum.getAsLong() > 0 && counted.add(request + metric + value)) {
+        if (sum.getAsLong() > 0 && registeredMeters.add(request + metric + value)) {
             group.meter(metric, sum, "request", request, tag, value);
         }
     }

@@ -4,7 +4,7 @@ import com.codahale.metrics.Gauge;
 import io.moldau.protocol.metrics.Attributes;
 import java.util.Map;
 
-/** An MBean with several attributes, in the registry: its values by the names of the attributes. */
+/** Represents an MBean with several attributes in the registry, as a map from attribute name to value. */
 public record AttributesGauge(Attributes attributes) implements Gauge<Map<String, Object>> {
 
     @Override

@@ -16,8 +16,8 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * The metrics of the controller. Every broker has them; those of the cluster are 0 unless it is the controller. On the
- * ticking thread.
+ * The metrics of the controller. Every broker has them; the cluster-wide gauges are 0 unless it is the controller. On
+ * the metrics thread.
  */
 final class ClusterMetrics {
 
@@ -48,11 +48,11 @@ final class ClusterMetrics {
      * Adds the metrics of brokers to which the controller has connected, and removes those of brokers that are gone.
      */
     void update() {
-        Map<Integer, ChannelMetrics.Requests> present =
+        Map<Integer, ChannelMetrics.Requests> current =
                 Map.copyOf(sources.channels().byBroker());
         receivers.entrySet().removeIf(known -> {
             // A broker that has registered again gets new request metrics.
-            boolean gone = present.get(known.getKey()) != known.getValue();
+            boolean gone = current.get(known.getKey()) != known.getValue();
             if (gone) {
                 String id = known.getKey().toString();
                 table.remove(channels.name("QueueSize", "broker-id", id));
@@ -60,7 +60,7 @@ final class ClusterMetrics {
             }
             return gone;
         });
-        present.forEach((broker, requests) -> {
+        current.forEach((broker, requests) -> {
             if (receivers.put(broker, requests) == null) {
                 String id = broker.toString();
                 channels.gauge("QueueSize", requests::waiting, "broker-id", id);
@@ -93,15 +93,15 @@ final class ClusterMetrics {
         }
     }
 
-    private static void decisions(ControllerMetrics counted, MetricTable table) {
+    private static void decisions(ControllerMetrics metrics, MetricTable table) {
         MetricGroup stats = new MetricGroup(table, "kafka.controller", "ControllerStats");
-        stats.meter("UncleanLeaderElectionsPerSec", counted::uncleanElections);
+        stats.meter("UncleanLeaderElectionsPerSec", metrics::uncleanElections);
         for (ControllerEvent event : ControllerEvent.values()) {
-            stats.timer(event.metricName(), () -> List.of(counted.handling(event)));
+            stats.timer(event.metricName(), () -> List.of(metrics.handling(event)));
         }
         MetricGroup events = new MetricGroup(table, "kafka.controller", "ControllerEventManager");
-        events.gauge("EventQueueSize", counted::waiting);
-        events.times("EventQueueTimeMs", () -> List.of(counted.queueing()));
+        events.gauge("EventQueueSize", metrics::waiting);
+        events.times("EventQueueTimeMs", () -> List.of(metrics.queueing()));
     }
 
     private Gauge<Integer> of(ToIntFunction<ClusterImage> value) {

@@ -6,7 +6,7 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.function.LongSupplier;
 
 /**
- * A meter of a count that its owner keeps: the owner only adds to it, and the rates are computed at each tick. They are
+ * A meter backed by an external counter: the counter only grows, and the rates are computed at each tick. They are
  * moving averages whose weight falls exponentially with age, as in Kafka.
  */
 final class CountedMeter extends Meter implements MetricTable.Ticking {
@@ -43,7 +43,7 @@ final class CountedMeter extends Meter implements MetricTable.Ticking {
     private final long startNs;
     private final double scale;
 
-    /** The count and the time of the last tick; only the ticking thread uses them. */
+    /** The count and the time of the last tick; only the metrics thread uses them. */
     private long lastCount;
 
     private long lastNs;
@@ -58,7 +58,7 @@ final class CountedMeter extends Meter implements MetricTable.Ticking {
         this(count, clock, startNs, 1);
     }
 
-    /** @param scale what the count is multiplied with for the rates */
+    /** @param scale the factor applied to the rates */
     CountedMeter(LongSupplier count, Clock clock, long startNs, double scale) {
         super(UNUSED);
         this.count = count;

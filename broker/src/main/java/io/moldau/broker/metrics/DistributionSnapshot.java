@@ -40,10 +40,10 @@ final class DistributionSnapshot extends Snapshot {
         for (double weight : weights) {
             total += weight;
         }
-        double passed = 0;
+        double cumulative = 0;
         for (int bucket = 0; bucket < weights.length; bucket++) {
-            passed += weights[bucket];
-            if (weights[bucket] > 0 && passed >= quantile * total) {
+            cumulative += weights[bucket];
+            if (weights[bucket] > 0 && cumulative >= quantile * total) {
                 return Math.min(middle(bucket), (double) max) * scale;
             }
         }
@@ -54,7 +54,7 @@ final class DistributionSnapshot extends Snapshot {
         return (Distribution.lowerBound(bucket) + Distribution.lowerBound(bucket + 1) - 1) / 2.0;
     }
 
-    /** Empty: the single values are not kept. */
+    /** Empty: individual values are not kept. */
     @Override
     public long[] getValues() {
         return new long[0];

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of followers: {@code FetcherLagMetrics} describes each of them, {@code FetcherStats} what is fetched from
- * each leader, {@code ReplicaFetcherManager} sums both up. The fetchers that several loops have for one leader are
- * shown as the one thread that Kafka has by default. On the ticking thread.
+ * each leader, {@code ReplicaFetcherManager} sums both up. All fetchers for one leader appear as the single thread that
+ * Kafka has by default. On the metrics thread.
  */
 final class FollowerMetrics {
 
-    /** What is fetched from one leader; a leader with another address has other metrics. */
+    /** The fetch counters of one leader; a change of address creates new metrics. */
     private record Source(int leader, HostPort address, Counters<FetcherMetric> counters) {}
 
-    private final FetcherMetrics counted;
+    private final FetcherMetrics metrics;
     private final IntFunction<@Nullable HostPort> addresses;
     private final Supplier<BrokerSnapshot> snapshot;
     private final MetricTable table;
@@ -44,7 +44,7 @@ final class FollowerMetrics {
     private long version;
 
     FollowerMetrics(MetricSources sources, MetricTable table) {
-        this.counted = sources.fetchers();
+        this.metrics = sources.fetchers();
         this.addresses = sources.addresses();
         this.snapshot = sources.snapshot();
         this.table = table;
@@ -72,9 +72,9 @@ final class FollowerMetrics {
                 .orElse(0);
     }
 
-    /** Adds the metrics of new followers and leaders, and removes those of what is gone. */
+    /** Adds the metrics of new followers and leaders, and removes obsolete ones. */
     void update() {
-        long now = counted.version();
+        long now = metrics.version();
         if (now != version) {
             updateFollowers();
             version = now;
@@ -83,13 +83,13 @@ final class FollowerMetrics {
     }
 
     private void updateFollowers() {
-        Map<String, TopicPartition> present = new HashMap<>();
-        counted.followed().forEach((partition, leader) -> present.put(lagOf(partition, leader), partition));
+        Map<String, TopicPartition> current = new HashMap<>();
+        metrics.followed().forEach((partition, leader) -> current.put(lagOf(partition, leader), partition));
         Set<String> gone = new HashSet<>(followers);
-        gone.removeAll(present.keySet());
+        gone.removeAll(current.keySet());
         gone.forEach(table::remove);
         followers.removeAll(gone);
-        present.forEach((name, partition) -> {
+        current.forEach((name, partition) -> {
             if (followers.add(name)) {
                 Gauge<Long> lag = () -> lag(partition);
                 table.add(name, lag);
@@ -118,21 +118,21 @@ final class FollowerMetrics {
     }
 
     private void updateLeaders() {
-        Set<Source> present = new HashSet<>();
-        counted.byLeader().forEach((leader, counters) -> {
+        Set<Source> current = new HashSet<>();
+        metrics.byLeader().forEach((leader, counters) -> {
             HostPort address = addresses.apply(leader);
             if (address != null) {
-                present.add(new Source(leader, address, counters));
+                current.add(new Source(leader, address, counters));
             }
         });
         Set<Source> gone = new HashSet<>(requests.keySet());
-        gone.removeAll(present);
+        gone.removeAll(current);
         for (Source source : gone) {
             requests.remove(source);
             table.remove(name("RequestsPerSec", source));
             table.remove(name("BytesPerSec", source));
         }
-        present.forEach(source -> requests.computeIfAbsent(source, this::add));
+        current.forEach(source -> requests.computeIfAbsent(source, this::add));
     }
 
     private Meter add(Source source) {

@@ -4,7 +4,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much of their time loops have nothing to do. The ticking thread computes it, any thread reads. */
+/** The idle ratio of the loops. The metrics thread computes it, any thread reads. */
 final class IdleLoops implements MetricTable.Ticking {
 
     private final List<? extends Loop> loops;
@@ -24,20 +24,20 @@ final class IdleLoops implements MetricTable.Ticking {
 
     @Override
     public void tick(long nowNs) {
-        long passedNs = nowNs - lastNs;
-        if (passedNs <= 0) {
+        long elapsedNs = nowNs - lastNs;
+        if (elapsedNs <= 0) {
             return;
         }
         Double[] now = new Double[loops.size()];
         double sum = 0;
         for (int i = 0; i < now.length; i++) {
             long busyNs = loops.get(i).busyNs();
-            now[i] = Math.min(1, Math.max(0, 1 - (double) (busyNs - lastBusyNs[i]) / passedNs));
+            now[i] = Math.min(1, Math.max(0, 1 - (double) (busyNs - lastBusyNs[i]) / elapsedNs));
             lastBusyNs[i] = busyNs;
             sum += now[i];
         }
         shares = List.of(now);
-        idleNs.addAndGet((long) (sum / now.length * passedNs));
+        idleNs.addAndGet((long) (sum / now.length * elapsedNs));
         lastNs = nowNs;
     }
 

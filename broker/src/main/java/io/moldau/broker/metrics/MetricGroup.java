@@ -23,8 +23,8 @@ final class MetricGroup {
      * The name of a metric.
      *
      * @param metric empty for an MBean with {@link Attributes}
-     * @param tags keys and values in turn, in Kafka's order: scrapers match the whole text. A tag with an empty value
-     *     is left out
+     * @param tags alternating keys and values, in Kafka's order: scrapers match the whole text. A tag with an empty
+     *     value is left out
      */
     String name(String metric, String... tags) {
         return BeanName.of(metric.isEmpty() ? prefix : prefix + ",name=" + metric, tags);
@@ -40,7 +40,7 @@ final class MetricGroup {
         table.addMeter(name(metric, tags), count);
     }
 
-    /** Adds a histogram in milliseconds of times in microseconds. */
+    /** Adds a histogram that reports milliseconds, from samples in microseconds. */
     void times(String metric, Supplier<? extends Collection<Distribution>> micros, String... tags) {
         table.add(name(metric, tags), new MeasuredHistogram(new RecentValues(micros, 1e-3)));
     }
@@ -50,7 +50,7 @@ final class MetricGroup {
         table.add(name(metric, tags), new MeasuredHistogram(new RecentValues(values, 1)));
     }
 
-    /** Adds a timer of events that took these times in microseconds. */
+    /** Adds a timer from durations in microseconds. */
     void timer(String metric, Supplier<? extends Collection<Distribution>> micros, String... tags) {
         table.addTimer(name(metric, tags), new RecentValues(micros, 1e3));
     }

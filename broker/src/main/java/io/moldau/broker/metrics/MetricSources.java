@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot of the broker; may block, and is called by the threads that read the metrics
  * @param image the cluster's metadata
  * @param addresses the inter-broker address of the broker with this id, or null while it is not registered; any thread
- * @param loops those of the server's connections
+ * @param loops the network loops
  * @param flushes how long flushes of logs took, in microseconds
  * @param maxTransactionMs the longest timeout that a transaction may have
  * @param stopping whether the broker is being stopped

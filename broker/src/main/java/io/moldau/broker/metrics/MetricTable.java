@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /**
- * The registry, and those of its metrics that compute something at intervals. Metrics are added and removed by one
+ * Holds the registry, and ticks the metrics that need periodic updates. Metrics are added and removed by one
  * thread at a time, and read by any.
  */
 final class MetricTable {
@@ -60,12 +60,12 @@ final class MetricTable {
         add(name, new MeasuredTimer(new CountedMeter(nanos::count, clock, lastTickNs), nanos));
     }
 
-    /** Adds a meter of a time that passes at most as fast as the clock; its rates are shares between 0 and 1. */
+    /** Adds a meter of accumulated nanoseconds; its rates are fractions of elapsed time, between 0 and 1. */
     void addShare(String name, LongSupplier ns) {
         add(name, new CountedMeter(ns, clock, lastTickNs, 1e-9));
     }
 
-    /** Adds something that the metrics are computed from. */
+    /** Adds a source that ticks before the metrics that read it. */
     void addTicking(Ticking source) {
         sources.add(source);
     }

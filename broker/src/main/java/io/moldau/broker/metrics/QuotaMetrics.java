@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The metrics of client quotas and of the rates of connections: an MBean for each token bucket. On the ticking thread.
+ * The metrics of client quotas and of the rates of connections: an MBean for each token bucket. On the metrics thread.
  */
 final class QuotaMetrics {
 
@@ -26,7 +26,7 @@ final class QuotaMetrics {
     private final ClientQuotas quotas;
     private final MetricTable table;
 
-    /** The names of the MBeans of the buckets that have one. */
+    /** The MBean name of each registered bucket. */
     private final Map<TokenBucket, String> beans = new HashMap<>();
 
     QuotaMetrics(ClientQuotas quotas, ConnectionRates rates, MetricTable table) {
@@ -40,15 +40,15 @@ final class QuotaMetrics {
                         muted(QuotaType.REQUEST).perSecond("exempt-request-time", quotas::exemptNs, PERCENT_PER_NANO));
         MetricGroup connections = group(QuotaType.CONNECTION);
         connections.attributes(rate("broker-connection-accept-rate", rates.ofBroker(), 1));
-        rates.ofListeners().forEach((listener, counted) -> {
-            ThrottleTimes pauses = counted.accepted().throttles();
+        rates.ofListeners().forEach((listener, listenerRates) -> {
+            ThrottleTimes pauses = listenerRates.accepted().throttles();
             connections.attributes(
-                    attributes(QuotaType.CONNECTION, counted.accepted())
+                    attributes(QuotaType.CONNECTION, listenerRates.accepted())
                             .quotient("connection-accept-throttle-time", pauses::sumMs, pauses::count)
                             .quotient(
                                     "ip-connection-accept-throttle-time",
-                                    counted.refused()::sumMs,
-                                    counted.refused()::count),
+                                    listenerRates.refused()::sumMs,
+                                    listenerRates.refused()::count),
                     "listener",
                     listener);
             new MetricGroup(table, "kafka.network", "Acceptor")

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * What several loops have measured, as one distribution. As in Kafka, percentiles favour the last minutes, while the
- * mean, the deviation and the bounds are those of all values since the start. One thread ticks; any thread reads.
+ * Merges the samples of several loops into one distribution. As in Kafka, percentiles favour the last minutes, while
+ * the mean, the deviation and the bounds cover all values since the start. One thread ticks; any thread reads.
  */
 final class RecentValues {
 
@@ -57,9 +57,9 @@ final class RecentValues {
         this.scale = scale;
     }
 
-    private static long[] counts(Collection<Distribution> present) {
+    private static long[] counts(Collection<Distribution> distributions) {
         long[] counts = new long[Distribution.BUCKETS];
-        present.forEach(source -> source.addTo(counts));
+        distributions.forEach(source -> source.addTo(counts));
         return counts;
     }
 
@@ -70,25 +70,25 @@ final class RecentValues {
 
     /** Decays the weights of older values. */
     void tick(long nowNs) {
-        Collection<Distribution> present = sources.get();
-        if (!present.isEmpty()) {
+        Collection<Distribution> distributions = sources.get();
+        if (!distributions.isEmpty()) {
             Weighted before = last;
             double seconds = (nowNs - before.atNs) / NANOS;
-            long[] now = counts(present);
+            long[] now = counts(distributions);
             last = new Weighted(nowNs, before.plus(now, Math.exp(-seconds / WINDOW_SECONDS)), now);
         }
     }
 
-    /** The current values. A reader of an MBean takes one for each attribute, so an empty one costs nothing. */
+    /** The current values. A reader of an MBean takes a snapshot per attribute, so the empty snapshot is shared. */
     Snapshot snapshot() {
-        Collection<Distribution> present = sources.get();
-        if (present.isEmpty()) {
+        Collection<Distribution> distributions = sources.get();
+        if (distributions.isEmpty()) {
             return EMPTY;
         }
-        long[] counts = counts(present);
+        long[] counts = counts(distributions);
         long sum = 0;
         long max = 0;
-        for (Distribution source : present) {
+        for (Distribution source : distributions) {
             sum += source.sum();
             max = Math.max(max, source.max());
         }

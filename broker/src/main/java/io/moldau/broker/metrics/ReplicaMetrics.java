@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of replicas: {@code ReplicaManager} sums them up, {@code Partition} and {@code Log} describe each of
- * them. On the ticking thread.
+ * them. On the metrics thread.
  */
 final class ReplicaMetrics {
 
-    private final PartitionMetrics counted;
+    private final PartitionMetrics metrics;
     private final Supplier<BrokerSnapshot> snapshot;
     private final MetricTable table;
     private final MetricGroup partitions;
@@ -34,8 +34,8 @@ final class ReplicaMetrics {
     private long version;
 
     /** @param snapshot may block */
-    ReplicaMetrics(PartitionMetrics counted, Supplier<BrokerSnapshot> snapshot, MetricTable table) {
-        this.counted = counted;
+    ReplicaMetrics(PartitionMetrics metrics, Supplier<BrokerSnapshot> snapshot, MetricTable table) {
+        this.metrics = metrics;
         this.snapshot = snapshot;
         this.table = table;
         this.partitions = new MetricGroup(table, "kafka.cluster", "Partition");
@@ -54,7 +54,7 @@ final class ReplicaMetrics {
                         .mapToInt(ReplicaRow::producers)
                         .sum());
         for (IsrMetric metric : IsrMetric.values()) {
-            manager.meter(metric.metricName(), () -> counted.isr().get(metric));
+            manager.meter(metric.metricName(), () -> metrics.isr().get(metric));
         }
     }
 
@@ -65,16 +65,16 @@ final class ReplicaMetrics {
 
     /** Adds the metrics of new replicas, and removes those of replicas that are gone. */
     void update() {
-        long now = counted.version();
+        long now = metrics.version();
         if (now == version) {
             return;
         }
         // Many partitions share a hash code, and the immutable sets are slow with these.
-        Set<TopicPartition> present = new HashSet<>(counted.replicas());
+        Set<TopicPartition> current = new HashSet<>(metrics.replicas());
         Set<TopicPartition> gone = new HashSet<>(replicas.keySet());
-        gone.removeAll(present);
+        gone.removeAll(current);
         gone.forEach(this::remove);
-        present.forEach(partition -> replicas.computeIfAbsent(partition, this::add));
+        current.forEach(partition -> replicas.computeIfAbsent(partition, this::add));
         version = now;
     }
 

@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** The metrics of everything that a broker has once: its state, parked requests, coordinators, logs, and ZooKeeper. */
+/** The broker-wide metrics: state, parked requests, coordinators, logs, and ZooKeeper. */
 final class ServerMetrics {
 
     /** Kafka's purgatories, each with the APIs whose parked requests it counts. */

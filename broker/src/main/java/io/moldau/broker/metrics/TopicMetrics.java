@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * {@code BrokerTopicMetrics}: of all topics from the start, of each topic from the first event that is counted. On the
- * ticking thread.
+ * {@code BrokerTopicMetrics}: the totals are registered at startup, a topic's meter with its first event. On the
+ * metrics thread.
  */
 final class TopicMetrics {
 
-    private final PartitionMetrics counted;
+    private final PartitionMetrics metrics;
     private final MetricTable table;
     private final MetricGroup group;
 
@@ -24,28 +24,28 @@ final class TopicMetrics {
 
     private record Topic(Counters<TopicMetric> counters, Set<String> names) {}
 
-    TopicMetrics(PartitionMetrics counted, MetricTable table) {
-        this.counted = counted;
+    TopicMetrics(PartitionMetrics metrics, MetricTable table) {
+        this.metrics = metrics;
         this.table = table;
         this.group = new MetricGroup(table, "kafka.server", "BrokerTopicMetrics");
         for (TopicMetric metric : TopicMetric.values()) {
-            group.meter(metric.metricName(), () -> counted.total().get(metric));
+            group.meter(metric.metricName(), () -> metrics.total().get(metric));
         }
     }
 
     /** Adds the metrics of topics for which something was counted, and removes those of topics that are gone. */
     void update() {
-        Map<String, Counters<TopicMetric>> present = counted.byTopic();
+        Map<String, Counters<TopicMetric>> current = metrics.byTopic();
         Iterator<Map.Entry<String, Topic>> known = topics.entrySet().iterator();
         while (known.hasNext()) {
             Map.Entry<String, Topic> each = known.next();
             // A topic that was deleted and created again has other counters.
-            if (present.get(each.getKey()) != each.getValue().counters()) {
+            if (current.get(each.getKey()) != each.getValue().counters()) {
                 each.getValue().names().forEach(table::remove);
                 known.remove();
             }
         }
-        present.forEach((name, counters) ->
+        current.forEach((name, counters) ->
                 add(name, topics.computeIfAbsent(name, added -> new Topic(counters, new TreeSet<>()))));
     }
 

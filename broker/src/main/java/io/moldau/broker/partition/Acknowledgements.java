@@ -11,33 +11,34 @@ import java.util.function.Consumer;
 final class Acknowledgements {
 
     private final Log log;
-    private final OffsetWaiters replicating = new OffsetWaiters();
-    private final OffsetWaiters syncing = new OffsetWaiters();
+    private final OffsetWaiters replicationWaiters = new OffsetWaiters();
+    private final OffsetWaiters flushWaiters = new OffsetWaiters();
 
     Acknowledgements(Log log) {
         this.log = log;
     }
 
     /**
-     * Replies when the records are safe: with {@code all} when every in-sync replica has them, and always when as many
-     * are on disk as {@code flush.messages} demands.
+     * Replies once the log is flushed as far as {@code flush.messages} demands and, if {@code all} is set, every
+     * in-sync replica has the records.
      *
-     * @param appended the reply in that case
+     * @param success the reply on success
      * @param reply runs on this loop, once, now or later
      * @return whether the reply waits
      */
-    boolean await(AppendReply appended, boolean all, long deadlineMs, Consumer<AppendReply> reply) {
-        long replicated = all ? appended.endOffset() : log.logStartOffset();
-        long synced = log.syncedBefore(appended.endOffset());
-        if (replicated <= log.highWatermark() && synced <= log.recoveryPoint()) {
-            reply.accept(appended);
+    boolean await(AppendReply success, boolean all, long deadlineMs, Consumer<AppendReply> reply) {
+        long replicated = all ? success.endOffset() : log.logStartOffset();
+        long flushTarget = log.syncedBefore(success.endOffset());
+        if (replicated <= log.highWatermark() && flushTarget <= log.recoveryPoint()) {
+            reply.accept(success);
             return false;
         }
-        replicating.await(log.highWatermark(), replicated, deadlineMs, waited -> {
-            if (waited == ErrorCode.NONE) {
-                syncing.await(log.recoveryPoint(), synced, deadlineMs, then -> reply.accept(appended.after(then)));
+        replicationWaiters.await(log.highWatermark(), replicated, deadlineMs, error -> {
+            if (error == ErrorCode.NONE) {
+                flushWaiters.await(
+                        log.recoveryPoint(), flushTarget, deadlineMs, then -> reply.accept(success.after(then)));
             } else {
-                reply.accept(appended.after(waited));
+                reply.accept(success.after(error));
             }
         });
         return true;
@@ -50,42 +51,42 @@ final class Acknowledgements {
      */
     boolean awaitReplicated(long deadlineMs, Consumer<ErrorCode> reply) {
         boolean waits = log.endOffset() > log.highWatermark();
-        replicating.await(log.highWatermark(), log.endOffset(), deadlineMs, reply);
+        replicationWaiters.await(log.highWatermark(), log.endOffset(), deadlineMs, reply);
         return waits;
     }
 
-    /** To be called when the high watermark has risen. */
+    /** Called when the high watermark has risen. */
     void replicated() {
-        replicating.completeUpTo(log.highWatermark());
+        replicationWaiters.completeUpTo(log.highWatermark());
     }
 
-    /** To be called when a flush has ended. */
+    /** Called when a flush has ended. */
     void flushed() {
         if (log.dir().isOnline()) {
-            syncing.completeUpTo(log.recoveryPoint());
+            flushWaiters.completeUpTo(log.recoveryPoint());
         } else {
-            syncing.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
+            flushWaiters.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
         }
     }
 
     /** Answers every request that waits for replicas with this error. */
     void failReplicating(ErrorCode error) {
-        replicating.failAll(error);
+        replicationWaiters.failAll(error);
     }
 
     /** Answers every waiting request with this error. */
     void failAll(ErrorCode error) {
-        replicating.failAll(error);
-        syncing.failAll(error);
+        replicationWaiters.failAll(error);
+        flushWaiters.failAll(error);
     }
 
     /** Answers the requests whose deadline has passed. */
     void expire(long nowMs) {
-        replicating.expire(nowMs);
-        syncing.expire(nowMs);
+        replicationWaiters.expire(nowMs);
+        flushWaiters.expire(nowMs);
     }
 
     boolean isEmpty() {
-        return replicating.isEmpty() && syncing.isEmpty();
+        return replicationWaiters.isEmpty() && flushWaiters.isEmpty();
     }
 }

@@ -55,7 +55,7 @@ public record AppendReply(
     }
 
     /** This reply if the wait for replicas has succeeded, and otherwise its error. */
-    AppendReply after(ErrorCode waiting) {
-        return waiting == ErrorCode.NONE ? this : failed(waiting, null);
+    AppendReply after(ErrorCode waitError) {
+        return waitError == ErrorCode.NONE ? this : failed(waitError, null);
     }
 }

@@ -23,25 +23,20 @@ public final class Appends {
 
     private final Log log;
     private final PartitionPorts ports;
-    private final ParkedRequests waiting;
+    private final ParkedRequests parked;
     private final Supplier<LeaderState> leadership;
     private final Runnable onParked;
     private final Counters<TopicMetric> metrics;
     private final ProduceValidator validator;
 
     /**
-     * @param leadership the current one; throws NOT_LEADER_OR_FOLLOWER if there is none
+     * @param leadership supplies the current leader state; throws NOT_LEADER_OR_FOLLOWER if there is none
      * @param onParked runs when a reply must wait
      */
-    Appends(
-            Log log,
-            PartitionPorts ports,
-            ParkedRequests waiting,
-            Supplier<LeaderState> leadership,
-            Runnable onParked) {
+    Appends(Log log, PartitionPorts ports, ParkedRequests parked, Supplier<LeaderState> leadership, Runnable onParked) {
         this.log = log;
         this.ports = ports;
-        this.waiting = waiting;
+        this.parked = parked;
         this.leadership = leadership;
         this.onParked = onParked;
         this.metrics = ports.metrics().of(log.partition().topic());
@@ -62,13 +57,14 @@ public final class Appends {
      * Appends a batch, and replies when its acknowledgement is due: with acks=0 at once, with acks=1 when as much is on
      * disk as {@code flush.messages} demands, with acks=all when every in-sync replica has the batch as well.
      *
-     * @param records one batch between position and limit, into which the broker writes its offsets; the caller's again
-     *     on return
+     * @param records one batch between position and limit, into which the broker writes its offsets; the caller may
+     *     reuse the buffer on return
      * @param requiredAcks 0, 1 or −1
      * @param reply runs on this loop, once, now or later
      */
     public void append(ByteBuffer records, short requiredAcks, int timeoutMs, Consumer<AppendReply> reply) {
-        AppendReply appended = tryAppend(requiredAcks, wallMs -> inspected(records, wallMs, log::appendAsLeader));
+        AppendReply appended =
+                tryAppend(requiredAcks, wallMs -> validateAndWrite(records, wallMs, log::appendAsLeader));
         if (requiredAcks == 0) {
             reply.accept(appended);
         } else {
@@ -79,23 +75,23 @@ public final class Appends {
     /**
      * Appends a batch of a client, whose transaction must include this partition (KIP-890).
      *
-     * @param records as above, but the caller's again when {@code released} runs, or when this method throws
+     * @param records one batch; the caller may reuse the buffer when {@code onRelease} runs, or when this method throws
      * @param check asks the coordinator before the first batch of a transaction is appended
-     * @param released runs on this loop, once, now or later
+     * @param onRelease runs on this loop, once, now or later
      */
     public void append(
             ByteBuffer records,
             short requiredAcks,
             int timeoutMs,
             TransactionCheck check,
-            Runnable released,
+            Runnable onRelease,
             Consumer<AppendReply> reply) {
-        if (!waiting.verifications().mustVerify(records)) {
+        if (!parked.verifications().mustVerify(records)) {
             append(records, requiredAcks, timeoutMs, reply);
-            released.run();
+            onRelease.run();
             return;
         }
-        waiting.verifications().verify(check, error -> {
+        parked.verifications().verify(check, error -> {
             if (error == ErrorCode.NONE) {
                 // May run long after the request's own task, which would have contained a failure.
                 ContainedLoop.contain(() -> append(records, requiredAcks, timeoutMs, reply), failure -> {
@@ -106,19 +102,19 @@ public final class Appends {
                 reply.accept(AppendReply.failed(
                         error, "the coordinator does not confirm that the transaction includes this partition"));
             }
-            released.run();
+            onRelease.run();
         });
     }
 
     /**
-     * Verifies that a producer's transaction includes this partition, to which a group's offsets are to be appended in
-     * it (KIP-890).
+     * Verifies that a producer's transaction includes this partition, before a group's offsets are appended in that
+     * transaction (KIP-890).
      *
-     * @param verified receives NONE or the reason for a refusal, on this loop, once, now or later. The offsets must be
+     * @param callback receives NONE or the reason for a refusal, on this loop, once, now or later. The offsets must be
      *     appended before it returns: after that the transaction may end.
      */
-    public void verifyOffsets(long producerId, short epoch, TransactionCheck check, Consumer<ErrorCode> verified) {
-        waiting.verifications().verifyOffsets(producerId, epoch, check, verified);
+    public void verifyOffsets(long producerId, short epoch, TransactionCheck check, Consumer<ErrorCode> callback) {
+        parked.verifications().verifyOffsets(producerId, epoch, check, callback);
     }
 
     /**
@@ -129,7 +125,11 @@ public final class Appends {
      * @param reply runs on this loop, once, now or later
      */
     public void appendOffsets(ByteBuffer records, int timeoutMs, Consumer<AppendReply> reply) {
-        await(tryAppend(ALL, wallMs -> inspected(records, wallMs, log::appendAsCoordinator)), true, timeoutMs, reply);
+        await(
+                tryAppend(ALL, wallMs -> validateAndWrite(records, wallMs, log::appendAsCoordinator)),
+                true,
+                timeoutMs,
+                reply);
     }
 
     /**
@@ -151,7 +151,7 @@ public final class Appends {
             ByteBuffer marker = end.marker().toBatch(end.producerId(), end.producerEpoch(), wallMs);
             return write(new RecordBatch().wrap(marker, 0), wallMs, log::appendAsCoordinator);
         });
-        waiting.verifications().onMarker(end);
+        parked.verifications().onMarker(end);
         await(appended, true, timeoutMs, reply);
     }
 
@@ -162,11 +162,11 @@ public final class Appends {
     private AppendReply tryAppend(short requiredAcks, Attempt attempt) {
         metrics.increment(TopicMetric.PRODUCE_REQUESTS);
         try {
-            LeaderState leading = leadership.get();
+            LeaderState leader = leadership.get();
             if (requiredAcks < 0) {
-                leading.requireMinIsr();
+                leader.requireMinIsr();
             } else if (requiredAcks > 0) {
-                leading.requireNoHandOver();
+                leader.requireNoHandOver();
             }
             return attempt.run(ports.clock().wallMs());
         } catch (ApiException e) {
@@ -174,20 +174,20 @@ public final class Appends {
         }
     }
 
-    private AppendReply inspected(ByteBuffer records, long wallMs, Write write) {
+    private AppendReply validateAndWrite(ByteBuffer records, long wallMs, Write write) {
         AppendReply refusal = validator.inspect(records, wallMs);
         return refusal == null ? write(validator.batch(), wallMs, write) : refusal;
     }
 
     private AppendReply write(RecordBatch batch, long wallMs, Write write) {
-        LeaderState leading = leadership.get();
-        leading.beforeAppend();
-        AppendResult result = write.run(batch, leading.role().leaderEpoch(), wallMs);
+        LeaderState leader = leadership.get();
+        leader.beforeAppend();
+        AppendResult result = write.run(batch, leader.role().leaderEpoch(), wallMs);
         if (!result.duplicate()) {
             metrics.add(TopicMetric.MESSAGES_IN, result.lastOffset() - result.baseOffset() + 1);
             metrics.add(TopicMetric.BYTES_IN, batch.sizeInBytes());
-            leading.advanceHighWatermark();
-            waiting.replicas().wakeAll();
+            leader.advanceHighWatermark();
+            parked.replicas().wakeAll();
         }
         return AppendReply.appended(result, log.logStartOffset());
     }
@@ -195,7 +195,7 @@ public final class Appends {
     private void await(AppendReply appended, boolean all, int timeoutMs, Consumer<AppendReply> reply) {
         if (!appended.isInLog()) {
             reply.accept(appended);
-        } else if (waiting.acknowledgements().await(appended, all, ports.deadlineMs(timeoutMs), reply)) {
+        } else if (parked.acknowledgements().await(appended, all, ports.deadlineMs(timeoutMs), reply)) {
             onParked.run();
         }
     }
@@ -212,7 +212,7 @@ public final class Appends {
             reply.accept(e.error());
             return;
         }
-        if (waiting.acknowledgements().awaitReplicated(ports.deadlineMs(timeoutMs), reply)) {
+        if (parked.acknowledgements().awaitReplicated(ports.deadlineMs(timeoutMs), reply)) {
             onParked.run();
         }
     }

@@ -6,7 +6,7 @@ import io.moldau.protocol.api.ErrorCode;
 @FunctionalInterface
 public interface DeletionReply {
 
-    /** The offset beside an error. */
+    /** The offset that accompanies an error. */
     long NONE = -1;
 
     /**

@@ -1,6 +1,6 @@
 package io.moldau.broker.partition;
 
-/** Notified when a partition changes that a fetch, or the next fetch of a session, has to read again. */
+/** Notified when a partition changes, so that a parked fetch or a fetch session reads it again. */
 @FunctionalInterface
 public interface FetchWaiter {
 
@@ -12,7 +12,7 @@ public interface FetchWaiter {
 
     /**
      * Called when something changed that the next response has to include, but that no fetch waits for; the waiter
-     * remains added. On the partition's loop.
+     * stays registered. On the partition's loop.
      */
     default void changed() {}
 }

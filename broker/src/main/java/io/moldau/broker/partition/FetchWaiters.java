@@ -9,34 +9,34 @@ import java.util.List;
  */
 public final class FetchWaiters {
 
-    private final List<FetchWaiter> waiting = new ArrayList<>(0);
+    private final List<FetchWaiter> waiters = new ArrayList<>(0);
 
     /** Wakes the waiter at the next change. */
     public void add(FetchWaiter waiter) {
-        waiting.add(waiter);
+        waiters.add(waiter);
     }
 
     /** Removes the waiter; does nothing if it was woken since. */
     public void remove(FetchWaiter waiter) {
-        waiting.remove(waiter);
+        waiters.remove(waiter);
     }
 
     /** Notifies the waiters of a change that no fetch waits for. */
     void changed() {
-        waiting.forEach(FetchWaiter::changed);
+        waiters.forEach(FetchWaiter::changed);
     }
 
     /** Wakes and removes every waiter; one that still lacks data adds itself again. */
     void wakeAll() {
-        if (waiting.isEmpty()) {
+        if (waiters.isEmpty()) {
             return;
         }
-        List<FetchWaiter> woken = List.copyOf(waiting);
-        waiting.clear();
+        List<FetchWaiter> woken = List.copyOf(waiters);
+        waiters.clear();
         woken.forEach(FetchWaiter::wake);
     }
 
     int size() {
-        return waiting.size();
+        return waiters.size();
     }
 }

@@ -140,9 +140,9 @@ public final class FollowerLog {
      * The smaller end offset of the largest epoch that both logs have: only the records before it are common for
      * certain.
      */
-    private long commonEnd(DivergingEpoch leaders) {
-        EpochEnd own = log.endOfEpoch(leaders.epoch());
-        return own.endOffset() < 0 ? leaders.endOffset() : Math.min(own.endOffset(), leaders.endOffset());
+    private long commonEnd(DivergingEpoch diverging) {
+        EpochEnd own = log.endOfEpoch(diverging.epoch());
+        return own.endOffset() < 0 ? diverging.endOffset() : Math.min(own.endOffset(), diverging.endOffset());
     }
 
     private void append(ByteBuffer records, int leaderEpoch) {

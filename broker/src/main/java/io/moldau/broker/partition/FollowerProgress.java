@@ -3,8 +3,8 @@ package io.moldau.broker.partition;
 import io.moldau.broker.partition.Reader.Replica;
 
 /**
- * The progress of one follower, as its fetches show it to the leader. Only fetches of the leader's own epoch count, as
- * the follower may have truncated its log since an earlier one. Lives as long as the leadership.
+ * The progress of one follower, which the leader infers from its fetches. Only fetches of the leader's own epoch count,
+ * as the follower may have truncated its log since an earlier one. Lives as long as the leadership.
  */
 final class FollowerProgress {
 
@@ -69,7 +69,7 @@ final class FollowerProgress {
         lastFetchMs = nowMs;
     }
 
-    /** To be called before the leader appends: a follower that has all records has caught up until now. */
+    /** Called before the leader appends: a follower that has all records has caught up until now. */
     void beforeAppend(long leaderEnd, long nowMs) {
         if (endOffset >= leaderEnd) {
             caughtUpMs = nowMs;

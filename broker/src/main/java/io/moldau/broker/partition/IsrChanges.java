@@ -13,10 +13,10 @@ public interface IsrChanges {
     /**
      * Proposes a change. Any thread may call.
      *
-     * @param answered receives the controller's answer, once, on any loop. The proposal is repeated until a controller
+     * @param callback receives the controller's answer, once, on any loop. The proposal is repeated until a controller
      *     answers, which may take long
      */
-    void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> answered);
+    void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> callback);
 
     /**
      * A proposed ISR.
@@ -24,7 +24,7 @@ public interface IsrChanges {
      * @param leaderEpoch the leader's epoch
      * @param partitionEpoch the latest that the leader knows
      * @param isr includes the leader
-     * @param brokerEpochs the registrations under which members have fetched, as far as they are known: after a restart
+     * @param brokerEpochs the broker epochs from the members' fetch requests, where known: after a restart
      *     the same broker may have fewer records (KIP-903)
      */
     record IsrProposal(int leaderEpoch, int partitionEpoch, List<Integer> isr, Map<Integer, Long> brokerEpochs) {

@@ -20,11 +20,12 @@ final class IsrNegotiation {
 
     private static final Logger LOG = LoggerFactory.getLogger(IsrNegotiation.class);
 
-    /** The time before a proposal is repeated that failed for a passing reason. */
+    /** The backoff before retrying a proposal after a transient error. */
     private static final long RETRY_MS = 50;
 
     /**
-     * How long a leader proposes nothing after a refusal: the controller knows more, and has sent it to this broker.
+     * How long a leader proposes nothing after a refusal: the controller has newer state, and has sent it to this
+     * broker.
      */
     private static final long REFUSED_PAUSE_MS = 1_000;
 
@@ -59,13 +60,13 @@ final class IsrNegotiation {
     /**
      * Proposes an ISR; only while {@link #mayPropose}.
      *
-     * @param brokerEpochs the registrations of the followers that send theirs when they fetch
+     * @param brokerEpochs the broker epochs from the followers' fetch requests, where present
      */
     void propose(List<Integer> members, Map<Integer, Long> brokerEpochs) {
         send(isr.propose(members, brokerEpochs));
     }
 
-    private void note(String event) {
+    private void logEvent(String event) {
         LOG.info("{}: {}", ports.position(log, isr.confirmed().leaderEpoch()), event);
     }
 
@@ -97,7 +98,7 @@ final class IsrNegotiation {
                     INVALID_REQUEST,
                     NEW_LEADER_ELECTED ->
                 // The controller has newer state, which it is about to send. Until then either ISR may be in force.
-                note("waits for LeaderAndIsr, as the controller answers " + answer.error());
+                logEvent("waits for LeaderAndIsr, as the controller answers " + answer.error());
             default ->
                 ports.loop().schedule(RETRY_MS, () -> {
                     if (!ended) {
@@ -116,7 +117,7 @@ final class IsrNegotiation {
         if (answer.leaderEpoch() != before.leaderEpoch() || answer.partitionEpoch() < before.partitionEpoch()) {
             return;
         }
-        note("ISR updated " + StateChanges.change(before.isr(), answer.isr()) + ", partition epoch "
+        logEvent("ISR updated " + StateChanges.change(before.isr(), answer.isr()) + ", partition epoch "
                 + answer.partitionEpoch());
         if (answer.isr().size() != before.isr().size()) {
             count(answer.isr().size() < before.isr().size() ? IsrMetric.SHRINKS : IsrMetric.EXPANDS);
@@ -126,7 +127,8 @@ final class IsrNegotiation {
     }
 
     private void withdraw(IsrAnswer answer) {
-        note("ISR stays " + StateChanges.ids(isr.confirmed().isr()) + ", as the controller answers " + answer.error());
+        logEvent("ISR stays " + StateChanges.ids(isr.confirmed().isr()) + ", as the controller answers "
+                + answer.error());
         isr.withdraw();
         pausedUntilMs = ports.nowMs() + REFUSED_PAUSE_MS;
         onSettled.run();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param highWatermark of the leader
  * @param logStartOffset of the leader
  * @param diverging where the two logs diverge, or null; if present there are no records
- * @param records batches between position and limit, of which the last may be incomplete; the caller's again when the
- *     method that receives the result returns
+ * @param records batches between position and limit, of which the last may be incomplete; the caller may reuse the
+ *     buffer when the method that receives the result returns
  */
 public record LeaderFetchResult(
         long highWatermark, long logStartOffset, @Nullable DivergingEpoch diverging, ByteBuffer records) {}

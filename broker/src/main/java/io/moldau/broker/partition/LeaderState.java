@@ -28,7 +28,7 @@ final class LeaderState {
 
     private final PartitionPorts ports;
     private final Log log;
-    private final ParkedRequests waiting;
+    private final ParkedRequests parked;
     private final IsrState isr;
     private final IsrNegotiation negotiation;
     private final long epochStartOffset;
@@ -38,10 +38,10 @@ final class LeaderState {
     private boolean handingOver;
 
     /** Begins the epoch at the end of the log. */
-    LeaderState(Leader leader, Log log, PartitionPorts ports, ParkedRequests waiting) {
+    LeaderState(Leader leader, Log log, PartitionPorts ports, ParkedRequests parked) {
         this.ports = ports;
         this.log = log;
-        this.waiting = waiting;
+        this.parked = parked;
         this.isr = new IsrState(leader);
         this.negotiation = new IsrNegotiation(isr, log, ports, this::onIsrSettled);
         this.epochStartOffset = log.endOffset();
@@ -74,7 +74,7 @@ final class LeaderState {
     }
 
     /**
-     * Prepares for another leader, if there can be one.
+     * Begins to hand over leadership, if the ISR has another member.
      *
      * @return whether the high watermark will reach the end of the log
      */
@@ -83,7 +83,7 @@ final class LeaderState {
         return handingOver && !isUnderMinIsr();
     }
 
-    /** No other replica takes over. */
+    /** Cancels the handover. */
     void endHandOver() {
         handingOver = false;
     }
@@ -131,9 +131,9 @@ final class LeaderState {
 
     /** The controller has confirmed an ISR, or refused a change of it. */
     void onIsrSettled() {
-        waiting.replicas().changed();
+        parked.replicas().changed();
         if (isUnderMinIsr()) {
-            waiting.acknowledgements().failReplicating(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+            parked.acknowledgements().failReplicating(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
         }
         advanceHighWatermark();
     }
@@ -149,9 +149,9 @@ final class LeaderState {
         long replicated = replicatedEnd();
         if (replicated > log.highWatermark()) {
             log.setHighWatermark(replicated);
-            waiting.acknowledgements().replicated();
-            waiting.replicas().changed();
-            waiting.wakeConsumers();
+            parked.acknowledgements().replicated();
+            parked.replicas().changed();
+            parked.wakeConsumers();
         }
     }
 
@@ -199,10 +199,10 @@ final class LeaderState {
         }
         onFetch(replica, request.offset(), request.logStartOffset());
         advanceHighWatermark();
-        if (!waiting.deletions().isEmpty()) {
-            waiting.deletions().reached(lowWatermark());
+        if (!parked.deletions().isEmpty()) {
+            parked.deletions().completeUpTo(lowWatermark());
         }
-        // An in-sync follower that has everything need not be read for again before the log grows. Whether another
+        // A caught-up in-sync follower needs no further read until the log grows. Whether another
         // follower may join the ISR also depends on other things, such as whether its broker is live.
         ReadResult records = LogReading.records(log, request, isr.mayContain(replica.brokerId()), throttle(replica));
         if (role().adding().contains(replica.brokerId())) {
@@ -214,7 +214,7 @@ final class LeaderState {
     }
 
     /**
-     * Refuses a broker that is no follower of this partition.
+     * Refuses a broker that is not a follower of this partition.
      *
      * @throws ApiException UNKNOWN_LEADER_EPOCH if the controller has not named such a replica to this broker, or
      *     NOT_LEADER_OR_FOLLOWER if the request has no epoch, or was sent before the follower's restart
@@ -259,8 +259,8 @@ final class LeaderState {
     }
 
     /**
-     * How the replication quota applies to a follower. It only holds back those that catch up: the ISR must not shrink
-     * by it (KIP-73).
+     * How the replication quota applies to a follower. Only out-of-sync followers are throttled, so that the quota
+     * cannot shrink the ISR (KIP-73).
      */
     private Throttle throttle(Replica replica) {
         if (!log.config().throttled().leaders().contains(log.partition().partition(), ports.brokerId())) {
@@ -270,7 +270,7 @@ final class LeaderState {
         return catchesUp && ports.replication().leaderQuota().isExceeded() ? Throttle.HELD_BACK : Throttle.COUNTS;
     }
 
-    /** To be called before each append. */
+    /** Called before each append. */
     void beforeAppend() {
         if (hasFollowers()) {
             long nowMs = ports.nowMs();

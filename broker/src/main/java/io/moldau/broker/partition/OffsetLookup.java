@@ -51,7 +51,7 @@ final class OffsetLookup {
      *
      * @param end the high watermark, or the last stable offset
      * @param sure whether the high watermark is at least that of every earlier leader
-     * @throws ApiException also OFFSET_NOT_AVAILABLE, if the answer depends on a high watermark that is not sure
+     * @throws ApiException also OFFSET_NOT_AVAILABLE, if the answer depends on a high watermark that may be stale
      */
     static TimestampedOffset findVisible(Log log, long timestamp, long end, int leaderEpoch, boolean sure) {
         TimestampedOffset found = find(log, timestamp, end, leaderEpoch);
@@ -61,7 +61,7 @@ final class OffsetLookup {
         return found;
     }
 
-    /** The answer to a consumer with version 0, from before records had timestamps. */
+    /** Answers ListOffsets version 0, which predates record timestamps. */
     static List<Long> findSegments(Log log, long timestamp, int maxOffsets, long nowMs) {
         if (timestamp == EARLIEST) {
             return maxOffsets < 1 ? List.of() : List.of(log.logStartOffset());

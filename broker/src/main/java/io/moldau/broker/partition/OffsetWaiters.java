@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * Replies that wait until an offset of one partition reaches a target. The offset only rises: it is the high watermark
- * for acks=all, or the recovery point for acknowledgements that require the disk. Owned by the partition's loop.
+ * for acks=all, the low watermark for DeleteRecords, or the recovery point for acknowledgements that require the disk.
+ * Owned by the partition's loop.
  *
  * <p>The queue is sorted by target, so completing costs O(completed). The shard expires replies at intervals, as long
  * as there are any. Bounded by the unanswered requests that connections may have.

@@ -12,28 +12,29 @@ final class ParkedRequests {
 
     private final Log log;
     private final Acknowledgements acknowledgements;
-    private final RecordDeletions deletions;
+    private final OffsetWaiters deletions;
     private final VerificationGuard verifications;
     private final FetchWaiters consumers = new FetchWaiters();
     private final FetchWaiters committedConsumers = new FetchWaiters();
     private final FetchWaiters replicas = new FetchWaiters();
 
     /** The last stable offset when fetches of committed records were last woken. */
-    private long shownStableOffset;
+    private long notifiedStableOffset;
 
     ParkedRequests(Log log, Loop loop) {
         this.log = log;
         this.acknowledgements = new Acknowledgements(log);
-        this.deletions = new RecordDeletions(log);
+        this.deletions = new OffsetWaiters();
         this.verifications = new VerificationGuard(log, loop);
-        this.shownStableOffset = log.lastStableOffset();
+        this.notifiedStableOffset = log.lastStableOffset();
     }
 
     Acknowledgements acknowledgements() {
         return acknowledgements;
     }
 
-    RecordDeletions deletions() {
+    /** DeleteRecords requests that wait for the low watermark (KIP-107). */
+    OffsetWaiters deletions() {
         return deletions;
     }
 
@@ -55,7 +56,7 @@ final class ParkedRequests {
         return replicas;
     }
 
-    /** Whether a request waits that has a deadline. */
+    /** Whether any parked request has a deadline. */
     boolean hasDeadlines() {
         return !acknowledgements.isEmpty() || !deletions.isEmpty();
     }
@@ -90,15 +91,15 @@ final class ParkedRequests {
 
     /**
      * Wakes the fetches of consumers: the high watermark or the log's start has moved. Fetches of committed records
-     * sleep on while an open transaction holds the last stable offset back.
+     * stay parked while an open transaction holds the last stable offset back.
      */
     void wakeConsumers() {
         consumers.wakeAll();
         long stableOffset = log.lastStableOffset();
-        if (stableOffset == shownStableOffset) {
+        if (stableOffset == notifiedStableOffset) {
             committedConsumers.changed();
         } else {
-            shownStableOffset = stableOffset;
+            notifiedStableOffset = stableOffset;
             committedConsumers.wakeAll();
         }
     }

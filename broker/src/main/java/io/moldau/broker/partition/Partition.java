@@ -25,10 +25,11 @@ public final class Partition {
     private static final Logger LOG = LoggerFactory.getLogger(StateChanges.LOGGER);
     private static final int UNKNOWN_EPOCH = -1;
     private static final int NO_BROKER = -1;
+    private static final long HIGH_WATERMARK = -1;
 
     private final PartitionPorts ports;
     private final Log log;
-    private final ParkedRequests waiting;
+    private final ParkedRequests parked;
     private final Appends appends;
     private final Reads reads;
     private final FollowerLog followerLog;
@@ -42,17 +43,17 @@ public final class Partition {
     Partition(Log log, PartitionPorts ports) {
         this.ports = ports;
         this.log = log;
-        this.waiting = new ParkedRequests(log, ports.loop());
+        this.parked = new ParkedRequests(log, ports.loop());
         this.appends = new Appends(
                 log,
                 ports,
-                waiting,
-                () -> leading(UNKNOWN_EPOCH),
+                parked,
+                () -> requireLeader(UNKNOWN_EPOCH),
                 () -> ports.onParked().accept(this));
-        this.reads = new Reads(log, this::role, this::leading, ports.clock());
-        this.followerLog = new FollowerLog(log, ports, waiting::wakeConsumers);
-        log.onFlushed(waiting.acknowledgements()::flushed);
-        log.onStart(waiting::changed);
+        this.reads = new Reads(log, this::role, this::requireLeader, ports.clock());
+        this.followerLog = new FollowerLog(log, ports, parked::wakeConsumers);
+        log.onFlushed(parked.acknowledgements()::flushed);
+        log.onStart(parked::changed);
     }
 
     public TopicPartition id() {
@@ -64,27 +65,27 @@ public final class Partition {
     }
 
     public Role role() {
-        LeaderState leading = leadership;
-        return leading == null ? role : leading.role();
+        LeaderState leader = leadership;
+        return leader == null ? role : leader.role();
     }
 
     /** Fetches of this kind of reader that wait for the partition to change. */
     public FetchWaiters waiters(Reader reader) {
-        return waiting.of(reader);
+        return parked.of(reader);
     }
 
-    ParkedRequests waiting() {
-        return waiting;
+    ParkedRequests parked() {
+        return parked;
     }
 
     /** A snapshot of this replica. */
     public ReplicaState state() {
-        LeaderState leading = leadership;
+        LeaderState leader = leadership;
         return new ReplicaState(
                 id(),
                 role(),
-                leading == null ? List.of() : leading.maximalIsr(),
-                leading != null && leading.isSureOfHighWatermark(),
+                leader == null ? List.of() : leader.maximalIsr(),
+                leader != null && leader.isSureOfHighWatermark(),
                 log.logStartOffset(),
                 log.highWatermark(),
                 log.endOffset());
@@ -141,8 +142,8 @@ public final class Partition {
     private void becomeLeader(PartitionState assigned) {
         leaveRole();
         log.startEpoch(assigned.leaderEpoch());
-        LeaderState begun = new LeaderState(assigned.asLeader(), log, ports, waiting);
-        leadership = begun;
+        LeaderState leader = new LeaderState(assigned.asLeader(), log, ports, parked);
+        leadership = leader;
         LOG.info(
                 "{}: becomes leader, high watermark {}, ISR {}, replicas {}, partition epoch {}",
                 ports.position(log, assigned.leaderEpoch()),
@@ -150,11 +151,11 @@ public final class Partition {
                 StateChanges.ids(assigned.isr()),
                 StateChanges.ids(assigned.replicas()),
                 assigned.partitionEpoch());
-        if (begun.hasFollowers()) {
+        if (leader.hasFollowers()) {
             ports.onLeading().accept(this);
         }
-        begun.onIsrSettled();
-        waiting.wakeFetches();
+        leader.onIsrSettled();
+        parked.wakeFetches();
         ports.observer().onRole(this);
     }
 
@@ -166,7 +167,7 @@ public final class Partition {
                 ports.position(log, assigned.leaderEpoch()),
                 assigned.leader() == NO_BROKER ? "none" : assigned.leader(),
                 log.highWatermark());
-        waiting.refuseAll();
+        parked.refuseAll();
         if (assigned.leader() != NO_BROKER) {
             followerLog.prepare(assigned);
             ports.fetchers().follow(followerLog, assigned.leader(), assigned.leaderEpoch());
@@ -178,7 +179,7 @@ public final class Partition {
     void becomeUnassigned() {
         leaveRole();
         role = new Unassigned(role.leaderEpoch(), role.partitionEpoch());
-        waiting.refuseAll();
+        parked.refuseAll();
         ports.observer().onRole(this);
     }
 
@@ -197,15 +198,15 @@ public final class Partition {
      * @return whether there are followers, so that this must be repeated
      */
     boolean checkFollowerLag() {
-        LeaderState leading = leadership;
-        if (leading == null || !leading.hasFollowers()) {
+        LeaderState leader = leadership;
+        if (leader == null || !leader.hasFollowers()) {
             return false;
         }
-        leading.maybeShrinkIsr();
+        leader.maybeShrinkIsr();
         return true;
     }
 
-    /** Writes to this partition, which fail while it does not lead. */
+    /** The write path of this partition; appends fail unless this replica leads. */
     public Appends appends() {
         return appends;
     }
@@ -231,7 +232,7 @@ public final class Partition {
         }
     }
 
-    /** Reads from this partition. */
+    /** The read path of this partition. */
     public Reads reads() {
         return reads;
     }
@@ -244,12 +245,12 @@ public final class Partition {
      * @throws ApiException with the error for the response
      */
     public void deleteRecordsBefore(long offset, int timeoutMs, DeletionReply reply) {
-        LeaderState leading = leading(UNKNOWN_EPOCH);
-        RecordDeletions deletions = waiting.deletions();
-        long target = deletions.deleteBefore(offset);
-        waiting.wakeFetches();
+        LeaderState leader = requireLeader(UNKNOWN_EPOCH);
+        OffsetWaiters deletions = parked.deletions();
+        long target = deleteBefore(offset);
+        parked.wakeFetches();
         deletions.await(
-                leading.lowWatermark(),
+                leader.lowWatermark(),
                 target,
                 ports.deadlineMs(timeoutMs),
                 error -> reply.accept(error, error == ErrorCode.NONE ? log.logStartOffset() : DeletionReply.NONE));
@@ -258,19 +259,37 @@ public final class Partition {
         }
     }
 
+    /** Advances the leader's log start offset; returns the offset that the followers have to reach. */
+    private long deleteBefore(long offset) {
+        if (log.config().compaction().enabled() && !log.config().retention().enabled()) {
+            throw new ApiException(
+                    ErrorCode.POLICY_VIOLATION,
+                    log.partition() + " is compacted only: cleanup.policy has to include delete");
+        }
+        long target = offset == HIGH_WATERMARK ? log.highWatermark() : offset;
+        if (target < 0 || target > log.highWatermark()) {
+            throw new ApiException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "%s: offset %d is not between 0 and the high watermark %d"
+                            .formatted(log.partition(), offset, log.highWatermark()));
+        }
+        log.advanceLogStartOffset(target);
+        return target;
+    }
+
     /**
      * The leadership.
      *
      * @param requestEpoch the leader epoch that the client knows, or −1
      * @throws ApiException NOT_LEADER_OR_FOLLOWER, or an error about the epoch (KIP-320)
      */
-    private LeaderState leading(int requestEpoch) {
+    private LeaderState requireLeader(int requestEpoch) {
         role().requireEpoch(requestEpoch);
-        LeaderState leading = leadership;
-        if (leading == null) {
+        LeaderState leader = leadership;
+        if (leader == null) {
             throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
-        return leading;
+        return leader;
     }
 
     @Override

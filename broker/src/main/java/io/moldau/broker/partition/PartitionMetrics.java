@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the partitions of this broker count. A topic has counters while the broker has a replica of it. Any thread. */
+/** The metrics of this broker's partitions. A topic has counters while the broker has a replica of it. Any thread. */
 public final class PartitionMetrics {
 
     private record Topic(Counters<TopicMetric> counters, int replicas) {}
@@ -22,7 +22,7 @@ public final class PartitionMetrics {
     private final Set<TopicPartition> replicas = ConcurrentHashMap.newKeySet();
     private final AtomicLong version = new AtomicLong();
 
-    /** The counters of all topics, also of those that this broker does not have any more. */
+    /** The counters of all topics, including topics that this broker no longer hosts. */
     public Counters<TopicMetric> total() {
         return total;
     }
@@ -32,7 +32,7 @@ public final class PartitionMetrics {
         return isr;
     }
 
-    /** The counters of a topic; those of all topics if this broker has no replica of it. */
+    /** The counters of a topic; the broker-wide counters if this broker has no replica of it. */
     public Counters<TopicMetric> of(String topic) {
         Topic known = topics.get(topic);
         return known == null ? total : known.counters();
@@ -55,7 +55,7 @@ public final class PartitionMetrics {
         return version.get();
     }
 
-    /** This broker has another replica. */
+    /** Registers a replica that this broker now hosts. */
     void add(TopicPartition replica) {
         replicas.add(replica);
         topics.compute(
@@ -66,7 +66,7 @@ public final class PartitionMetrics {
         version.incrementAndGet();
     }
 
-    /** This broker has lost a replica. */
+    /** Unregisters a replica. */
     void remove(TopicPartition replica) {
         replicas.remove(replica);
         topics.computeIfPresent(replica.topic(), PartitionMetrics::without);

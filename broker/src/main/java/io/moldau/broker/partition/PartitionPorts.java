@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 /**
  * What the partitions of one shard need from their broker.
  *
- * @param loop the shard's
- * @param fetchers the loop's
+ * @param loop owns the shard
+ * @param fetchers the replica fetchers of that loop
  * @param observer notified of every role that a partition takes
  * @param metrics counts for all partitions of the broker
  * @param onParked runs when a reply waits, so that its deadline is checked

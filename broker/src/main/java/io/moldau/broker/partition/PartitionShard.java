@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionShard {
 
-    /** The interval of checks of deadlines, and so the delay of a timeout. */
+    /** The interval between deadline checks; a timeout fires at most this late. */
     private static final long TICK_MS = 50;
 
     /**
-     * How often followers are checked within the time that they may lag: the ISR shrinks at most a quarter of that time
+     * The number of lag checks per {@code replica.lag.time.max.ms}: the ISR shrinks at most a quarter of that time
      * late.
      */
     private static final int LAG_CHECKS = 4;
@@ -40,10 +40,10 @@ public final class PartitionShard {
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
 
     /** Checks the deadlines of waiting requests. */
-    private final PeriodicCheck parking;
+    private final PeriodicCheck deadlineCheck;
 
     /** Checks the lag of followers. */
-    private final PeriodicCheck leading;
+    private final PeriodicCheck lagCheck;
 
     PartitionShard(
             int brokerId,
@@ -54,8 +54,8 @@ public final class PartitionShard {
             PartitionMetrics metrics,
             Predicate<TopicPartition> existsElsewhere) {
         this.existsElsewhere = existsElsewhere;
-        this.parking = new PeriodicCheck(loop, TICK_MS, this::expireParked);
-        this.leading =
+        this.deadlineCheck = new PeriodicCheck(loop, TICK_MS, this::expireParked);
+        this.lagCheck =
                 new PeriodicCheck(loop, Math.max(1, replication.maxLagMs() / LAG_CHECKS), Partition::checkFollowerLag);
         this.ports = new PartitionPorts(
                 brokerId,
@@ -65,8 +65,8 @@ public final class PartitionShard {
                 replication.fetchers().apply(loop),
                 observer,
                 metrics,
-                parking::add,
-                leading::add);
+                deadlineCheck::add,
+                lagCheck::add);
     }
 
     /** The loop that owns the partitions of this shard. */
@@ -147,8 +147,8 @@ public final class PartitionShard {
     /** Removes a partition. Its waiting requests fail, and their clients look for another broker. */
     void remove(Partition partition) {
         partitions.remove(partition.id());
-        parking.remove(partition);
-        leading.remove(partition);
+        deadlineCheck.remove(partition);
+        lagCheck.remove(partition);
         partition.becomeUnassigned();
         ports.metrics().remove(partition.id());
     }
@@ -170,12 +170,12 @@ public final class PartitionShard {
      * after {@code timeoutMs}.
      */
     void handOver(int timeoutMs, Runnable done) {
-        List<Partition> led = partitions.values().stream()
+        List<Partition> leaders = partitions.values().stream()
                 .filter(partition -> partition.role() instanceof Role.Leader)
                 .toList();
         Gather.each(
                 ports.loop(),
-                led,
+                leaders,
                 (Partition partition, Consumer<Boolean> ready) ->
                         partition.handOver(timeoutMs, () -> ready.accept(true)),
                 all -> done.run());
@@ -187,7 +187,7 @@ public final class PartitionShard {
     }
 
     private boolean expireParked(Partition partition) {
-        partition.waiting().expire(ports.nowMs());
-        return partition.waiting().hasDeadlines();
+        partition.parked().expire(ports.nowMs());
+        return partition.parked().hasDeadlines();
     }
 }

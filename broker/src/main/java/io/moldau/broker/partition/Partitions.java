@@ -45,7 +45,7 @@ public final class Partitions {
         return shards;
     }
 
-    /** What the partitions count. */
+    /** The metrics of all partitions. */
     public PartitionMetrics metrics() {
         return metrics;
     }

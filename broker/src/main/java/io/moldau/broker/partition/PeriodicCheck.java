@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Checks some partitions of one loop at intervals; no timer runs while there are none. On that loop only.
- */
+/** Checks some partitions of one loop at intervals; no timer runs while there are none. On that loop only. */
 final class PeriodicCheck {
 
     private final Loop loop;
@@ -33,7 +31,7 @@ final class PeriodicCheck {
         }
     }
 
-    /** Checks the partition no more. */
+    /** Stops checking the partition. */
     void remove(Partition partition) {
         members.remove(partition);
     }

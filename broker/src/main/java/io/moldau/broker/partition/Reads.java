@@ -42,7 +42,7 @@ public final class Reads {
     }
 
     /**
-     * Reads records that the reader may see. The offset that a follower requests tells the leader how far it is.
+     * Reads records that the reader may see. The offset that a follower requests tells the leader its progress.
      *
      * @return the caller closes its slice
      */
@@ -90,10 +90,10 @@ public final class Reads {
             return OffsetLookup.find(
                     log, timestamp, endFor(consumer), role.get().leaderEpoch());
         }
-        LeaderState leading = leadership.in(currentLeaderEpoch);
-        int epoch = leading.role().leaderEpoch();
+        LeaderState leader = leadership.in(currentLeaderEpoch);
+        int epoch = leader.role().leaderEpoch();
         if (reader instanceof Reader.Consumer consumer) {
-            return OffsetLookup.findVisible(log, timestamp, endFor(consumer), epoch, leading.isSureOfHighWatermark());
+            return OffsetLookup.findVisible(log, timestamp, endFor(consumer), epoch, leader.isSureOfHighWatermark());
         }
         return OffsetLookup.find(log, timestamp, log.endOffset(), epoch);
     }

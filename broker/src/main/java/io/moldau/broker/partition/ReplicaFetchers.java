@@ -11,6 +11,9 @@ public interface ReplicaFetchers {
      */
     void follow(FollowerLog replica, int leader, int leaderEpoch);
 
-    /** Stops fetching for a replica, which is not changed any more. Does nothing if there is no fetcher for it. */
+    /**
+     * Stops fetching for a replica; responses in flight no longer change its log. Does nothing if there is no fetcher
+     * for it.
+     */
     void stop(FollowerLog replica);
 }

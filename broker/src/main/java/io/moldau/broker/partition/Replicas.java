@@ -61,7 +61,7 @@ public final class Replicas {
      * @param topicConfigs reads the configuration of a topic that is new on this broker; is called, and answers, on
      *     {@code loop}
      * @param currentConfigs returns the configuration of a topic as it is known now; called on {@code loop}
-     * @param loop the store's
+     * @param loop the store's loop
      */
     public Replicas(
             LogStore store,
@@ -110,7 +110,7 @@ public final class Replicas {
     }
 
     /**
-     * Removes every partition, for a clean stop: nothing replicates, leads or waits any more, and the logs may be
+     * Removes every partition, for a clean shutdown: nothing replicates, leads or waits any more, and the logs may be
      * closed.
      *
      * @param done runs on this loop
@@ -305,7 +305,7 @@ public final class Replicas {
     }
 
     /**
-     * Says where the logs of some replicas end.
+     * Reports the log end offsets of the requested replicas.
      *
      * @param reply receives the response on this loop
      */

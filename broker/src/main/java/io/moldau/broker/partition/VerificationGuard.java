@@ -24,24 +24,24 @@ final class VerificationGuard {
     private final Log log;
     private final Loop loop;
     private final RecordBatch header = new RecordBatch();
-    private final Map<Producer, Held> held = new LinkedHashMap<>(0);
+    private final Map<Producer, PendingVerification> pending = new LinkedHashMap<>(0);
 
     /** By producer, the first sequence number that was refused: no later one may be appended in its place. */
-    private final Map<Producer, Integer> refused = new LinkedHashMap<>(0);
+    private final Map<Producer, Integer> refusedSequences = new LinkedHashMap<>(0);
 
     VerificationGuard(Log log, Loop loop) {
         this.log = log;
         this.loop = loop;
     }
 
-    /** The first sequence number of offsets, which have none: no batch has a higher one. */
+    /** The placeholder for offset commits, which have no sequence number; no batch has a higher one. */
     private static final int NO_SEQUENCE = Integer.MAX_VALUE;
 
     /** Sequence numbers begin again with each epoch, and the coordinator may accept one epoch and refuse another. */
     private record Producer(long id, short epoch) {}
 
     /** The batches that wait for one answer of the coordinator. */
-    private static final class Held {
+    private static final class PendingVerification {
         private final int firstSequence;
         private final boolean hasEpochPerTransaction;
         private final List<Consumer<ErrorCode>> batches = new ArrayList<>(1);
@@ -49,7 +49,7 @@ final class VerificationGuard {
         /** Whether a transaction of the producer has ended since the coordinator was asked. */
         private boolean outdated;
 
-        Held(int firstSequence, boolean hasEpochPerTransaction) {
+        PendingVerification(int firstSequence, boolean hasEpochPerTransaction) {
             this.firstSequence = firstSequence;
             this.hasEpochPerTransaction = hasEpochPerTransaction;
         }
@@ -72,72 +72,72 @@ final class VerificationGuard {
     }
 
     /**
-     * Verifies the batch that {@link #mustVerify} has just been asked about. A producer's batches pass in the order of
+     * Verifies the batch last passed to {@link #mustVerify}. A producer's batches pass in the order of
      * their arrival.
      *
-     * @param verified receives NONE or the reason for a refusal, on this loop, once, now or later
+     * @param callback receives NONE or the reason for a refusal, on this loop, once, now or later
      */
-    void verify(TransactionCheck check, Consumer<ErrorCode> verified) {
+    void verify(TransactionCheck check, Consumer<ErrorCode> callback) {
         Producer producer = new Producer(header.producerId(), header.producerEpoch());
-        Integer missing = refused.get(producer);
+        Integer missing = refusedSequences.get(producer);
         // The log itself finds a gap in the sequence numbers of a producer that it knows.
         if (missing != null
                 && header.baseSequence() > missing
                 && !log.producers().knows(producer.id())) {
-            verified.accept(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+            callback.accept(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
             return;
         }
-        hold(producer, header.baseSequence(), check, verified);
+        hold(producer, header.baseSequence(), check, callback);
     }
 
     /**
      * Verifies offsets that a group commits in a producer's transaction, and that are appended to this partition next.
      *
-     * @param verified as for a batch
+     * @param callback as for a batch
      */
-    void verifyOffsets(long producerId, short epoch, TransactionCheck check, Consumer<ErrorCode> verified) {
-        hold(new Producer(producerId, epoch), NO_SEQUENCE, check, verified);
+    void verifyOffsets(long producerId, short epoch, TransactionCheck check, Consumer<ErrorCode> callback) {
+        hold(new Producer(producerId, epoch), NO_SEQUENCE, check, callback);
     }
 
-    private void hold(Producer producer, int firstSequence, TransactionCheck check, Consumer<ErrorCode> verified) {
-        Held waiting = held.get(producer);
+    private void hold(Producer producer, int firstSequence, TransactionCheck check, Consumer<ErrorCode> callback) {
+        PendingVerification waiting = pending.get(producer);
         if (waiting != null) {
-            waiting.batches.add(verified);
+            waiting.batches.add(callback);
             return;
         }
-        Held first = new Held(firstSequence, check.hasEpochPerTransaction());
-        first.batches.add(verified);
-        held.put(producer, first);
+        PendingVerification first = new PendingVerification(firstSequence, check.hasEpochPerTransaction());
+        first.batches.add(callback);
+        pending.put(producer, first);
         check.verify(producer.id(), producer.epoch(), answer -> loop.run(() -> onAnswer(producer, first, answer)));
     }
 
-    private void onAnswer(Producer producer, Held batches, ErrorCode answer) {
+    private void onAnswer(Producer producer, PendingVerification batches, ErrorCode answer) {
         // Otherwise the batches were dismissed, and the answer may be about a transaction that has ended at another
         // leader.
-        if (held.remove(producer, batches)) {
+        if (pending.remove(producer, batches)) {
             boolean outdated = batches.outdated && answer == ErrorCode.NONE;
             complete(producer, batches, outdated ? ErrorCode.INVALID_TXN_STATE : answer);
         }
     }
 
-    private void complete(Producer producer, Held batches, ErrorCode error) {
+    private void complete(Producer producer, PendingVerification batches, ErrorCode error) {
         if (error == ErrorCode.NONE) {
-            refused.remove(producer);
+            refusedSequences.remove(producer);
         } else {
-            if (refused.size() == MAX_REFUSED) {
-                refused.remove(refused.keySet().iterator().next());
+            if (refusedSequences.size() == MAX_REFUSED) {
+                refusedSequences.remove(refusedSequences.keySet().iterator().next());
             }
-            refused.put(producer, batches.firstSequence);
+            refusedSequences.put(producer, batches.firstSequence);
         }
-        batches.batches.forEach(verified -> verified.accept(error));
+        batches.batches.forEach(callback -> callback.accept(error));
     }
 
     /**
      * A transaction has ended: an answer on its way may be about that one, and not about the one that a held batch
-     * belongs to. Where each transaction has its epoch, the marker has the epoch of the next one.
+     * belongs to. With transaction version 2, the marker carries the epoch of the next transaction.
      */
     void onMarker(TransactionMarker end) {
-        held.forEach((producer, batches) -> {
+        pending.forEach((producer, batches) -> {
             int lastOutdated = end.producerEpoch() - (batches.hasEpochPerTransaction ? 1 : 0);
             batches.outdated |= producer.id() == end.producerId() && producer.epoch() <= lastOutdated;
         });
@@ -148,8 +148,8 @@ final class VerificationGuard {
      * another broker.
      */
     void refuseAll() {
-        Map<Producer, Held> dismissed = new LinkedHashMap<>(held);
-        held.clear();
+        Map<Producer, PendingVerification> dismissed = new LinkedHashMap<>(pending);
+        pending.clear();
         dismissed.forEach((producer, batches) -> complete(producer, batches, ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 }

@@ -62,7 +62,7 @@ final class BackedOffReplicas {
     }
 
     void add(FetchedReplica replica) {
-        long delayMs = backoff.delayMs(replica.failedAgain());
+        long delayMs = backoff.delayMs(replica.recordFailure());
         retryAtMs.put(replica, clock.monotonicMs() + delayMs);
         loop.schedule(delayMs, () -> {
             if (retryAtMs.remove(replica) != null) {

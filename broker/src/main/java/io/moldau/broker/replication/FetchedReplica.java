@@ -72,11 +72,11 @@ final class FetchedReplica {
     }
 
     /** Counts a failure; returns the number of failures in a row. */
-    int failedAgain() {
+    int recordFailure() {
         return ++failures;
     }
 
-    /** Whether the replica, which was out of range, continues at another offset than after the last time. */
+    /** Whether this out-of-range reset led to a different offset than the previous one. */
     boolean isNewStart() {
         long start = endOffset();
         boolean isNew = start != lastStart;

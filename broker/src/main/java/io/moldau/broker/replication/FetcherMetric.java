@@ -1,9 +1,9 @@
 package io.moldau.broker.replication;
 
-/** What replica fetchers count for each leader. */
+/** The metrics of replica fetchers, per leader. */
 public enum FetcherMetric {
     /** Fetch requests that were answered. */
     REQUESTS,
-    /** Bytes of the records that followers have taken. */
+    /** Bytes of the records that followers have fetched. */
     BYTES
 }

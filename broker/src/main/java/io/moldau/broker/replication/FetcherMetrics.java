@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the replica fetchers of this broker count, and which replicas they fetch for. Any thread. */
+/** The metrics of this broker's replica fetchers, and the replicas that they fetch for. Any thread. */
 public final class FetcherMetrics {
 
     private record Leader(Counters<FetcherMetric> counters, int fetchers) {}
@@ -36,7 +36,7 @@ public final class FetcherMetrics {
         return version.get();
     }
 
-    /** A loop has a fetcher for this leader; it counts here until {@link #close}. */
+    /** Registers a fetcher for this leader, and returns the counters that it uses until {@link #close}. */
     Counters<FetcherMetric> open(int leader) {
         return leaders.compute(
                         leader,
@@ -46,7 +46,7 @@ public final class FetcherMetrics {
                 .counters();
     }
 
-    /** A loop has no fetcher for this leader any more. */
+    /** Unregisters a fetcher for this leader. */
     void close(int leader) {
         leaders.computeIfPresent(leader, FetcherMetrics::without);
     }

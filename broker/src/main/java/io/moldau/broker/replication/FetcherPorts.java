@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param addresses the inter-broker address of the broker with this id, or null while it is not registered
  * @param random safe for use on several loops
  * @param followerQuota limits the rate at which this broker's throttled followers fetch
- * @param metrics those of all fetchers of this broker
+ * @param metrics shared by all fetchers of this broker
  */
 public record FetcherPorts(
         int brokerId,

@@ -74,9 +74,12 @@ final class OutOfRangeReplicas {
                             .timestamp(requestedTimestamp)
                             .build());
         }
-        List<ListOffsetsTopic> named = new ArrayList<>(topics.size());
-        topics.forEach((topic, partitions) -> named.add(new ListOffsetsTopic(topic, partitions)));
-        return ListOffsetsRequest.builder().replicaId(brokerId).topics(named).build();
+        List<ListOffsetsTopic> requestTopics = new ArrayList<>(topics.size());
+        topics.forEach((topic, partitions) -> requestTopics.add(new ListOffsetsTopic(topic, partitions)));
+        return ListOffsetsRequest.builder()
+                .replicaId(brokerId)
+                .topics(requestTopics)
+                .build();
     }
 
     /** Passes on the response of each replica that was not removed since the request. */

@@ -169,9 +169,9 @@ final class ReplicaFetchSession {
                             .partitionMaxBytes(ports.config().fetchMaxBytes())
                             .build());
         }
-        List<FetchTopic> named = new ArrayList<>(topics.size());
-        topics.forEach((topic, partitions) -> named.add(new FetchTopic(topic.name(), topic.id(), partitions)));
-        return named;
+        List<FetchTopic> requestTopics = new ArrayList<>(topics.size());
+        topics.forEach((topic, partitions) -> requestTopics.add(new FetchTopic(topic.name(), topic.id(), partitions)));
+        return requestTopics;
     }
 
     /** With topic names, a recreated topic has the name of the deleted one and must not be removed. */
@@ -183,9 +183,10 @@ final class ReplicaFetchSession {
                         .add(wireId.partition());
             }
         }
-        List<ForgottenTopic> named = new ArrayList<>(topics.size());
-        topics.forEach((topic, partitions) -> named.add(new ForgottenTopic(topic.name(), topic.id(), partitions)));
-        return named;
+        List<ForgottenTopic> requestTopics = new ArrayList<>(topics.size());
+        topics.forEach(
+                (topic, partitions) -> requestTopics.add(new ForgottenTopic(topic.name(), topic.id(), partitions)));
+        return requestTopics;
     }
 
     /**

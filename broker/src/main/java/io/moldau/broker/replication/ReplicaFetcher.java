@@ -50,7 +50,7 @@ final class ReplicaFetcher {
     private final int leader;
     private final FetcherPorts ports;
     private final Loop loop;
-    private final Counters<FetcherMetric> counted;
+    private final Counters<FetcherMetric> metrics;
     private final ReconnectingChannel connection;
     private final ReplicaFetchSession session;
     private final OutOfRangeReplicas outOfRange = new OutOfRangeReplicas();
@@ -60,9 +60,9 @@ final class ReplicaFetcher {
     private final Map<TopicPartition, FetchedReplica> replicas = new HashMap<>();
 
     /** The call in flight, or null. */
-    private @Nullable Answer<?> pending;
+    private @Nullable PendingCall<?> pending;
 
-    private boolean pausing;
+    private boolean paused;
     private boolean newReplicasScheduled;
     private int failures;
 
@@ -70,7 +70,7 @@ final class ReplicaFetcher {
         this.leader = leader;
         this.ports = ports;
         this.loop = loop;
-        this.counted = ports.metrics().open(leader);
+        this.metrics = ports.metrics().open(leader);
         this.session = new ReplicaFetchSession(ports);
         this.backedOff = new BackedOffReplicas(leader, ports, loop, this::retry);
         this.throttled = new ThrottledFetches(ports, loop, session, this::sendNext);
@@ -127,7 +127,7 @@ final class ReplicaFetcher {
             return;
         }
         newReplicasScheduled = true;
-        Answer<?> inFlight = pending;
+        PendingCall<?> inFlight = pending;
         if (inFlight == null) {
             loop.execute(() -> fetchNewReplicas(null));
         } else {
@@ -136,7 +136,7 @@ final class ReplicaFetcher {
     }
 
     /** @param before the request in flight that does not contain the new replicas, or null */
-    private void fetchNewReplicas(@Nullable Answer<?> before) {
+    private void fetchNewReplicas(@Nullable PendingCall<?> before) {
         newReplicasScheduled = false;
         if (before != null && pending == before) {
             pending = null;
@@ -147,7 +147,7 @@ final class ReplicaFetcher {
     }
 
     private void sendNext() {
-        if (pending != null || pausing) {
+        if (pending != null || paused) {
             return;
         }
         throttled.removeThrottled();
@@ -164,7 +164,7 @@ final class ReplicaFetcher {
     }
 
     private void fetch() {
-        Answer<FetchResponse> answer = new Answer<>(this::onFetched);
+        PendingCall<FetchResponse> answer = new PendingCall<>(this::onFetched);
         pending = answer;
         connection.send(new Call<>(
                 ApiKey.FETCH,
@@ -179,7 +179,7 @@ final class ReplicaFetcher {
     }
 
     private void onFetched(FetchResponse response) {
-        counted.increment(FetcherMetric.REQUESTS);
+        metrics.increment(FetcherMetric.REQUESTS);
         boolean wasFull = session.isFull();
         ErrorCode error = session.accept(response);
         if (error != ErrorCode.NONE) {
@@ -212,7 +212,7 @@ final class ReplicaFetcher {
             try {
                 boolean moved = replica.apply(data);
                 int bytes = FetchedReplica.records(data).remaining();
-                counted.add(FetcherMetric.BYTES, bytes);
+                metrics.add(FetcherMetric.BYTES, bytes);
                 throttled.countFetched(replica, bytes);
                 if (moved) {
                     session.positionChanged(replica);
@@ -225,10 +225,7 @@ final class ReplicaFetcher {
         }
     }
 
-    /**
-     * The log drops fetched records until a truncation is on disk: an immediate request would fetch the same ones in a
-     * loop.
-     */
+    /** Pauses a replica until its truncation is durable: the log would drop any fetched records. */
     private void awaitTruncation(FetchedReplica replica) {
         session.remove(replica);
         replica.log().onceTruncated(() -> {
@@ -261,7 +258,8 @@ final class ReplicaFetcher {
     }
 
     private void listOffsets() {
-        Answer<ListOffsetsResponse> answer = new Answer<>(response -> outOfRange.forEach(response, this::applyOffset));
+        PendingCall<ListOffsetsResponse> answer =
+                new PendingCall<>(response -> outOfRange.forEach(response, this::applyOffset));
         pending = answer;
         connection.send(outOfRange.call(ports.brokerId(), ports.config().socketTimeoutMs(), answer));
     }
@@ -291,10 +289,10 @@ final class ReplicaFetcher {
     }
 
     private void pause() {
-        pausing = true;
+        paused = true;
         failures++;
         loop.schedule(backoff.delayMs(failures), () -> {
-            pausing = false;
+            paused = false;
             sendNext();
         });
     }
@@ -320,11 +318,11 @@ final class ReplicaFetcher {
     }
 
     /** Receives one response; ignores it if the call was abandoned before. */
-    private final class Answer<R> implements RpcCallback<R> {
+    private final class PendingCall<R> implements RpcCallback<R> {
 
         private final Consumer<R> onAnswer;
 
-        Answer(Consumer<R> onAnswer) {
+        PendingCall(Consumer<R> onAnswer) {
             this.onAnswer = onAnswer;
         }
 

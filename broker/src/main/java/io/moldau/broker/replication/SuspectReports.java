@@ -5,7 +5,7 @@ public interface SuspectReports {
 
     /**
      * A broker refused a connection: its process has ended or not started yet. Called on any partition loop, for each
-     * attempt; a hint, no proof.
+     * attempt; a hint, not proof.
      */
     void refused(int brokerId);
 }

@@ -31,7 +31,7 @@ final class ThrottledFetches {
         this.onReturned = onReturned;
     }
 
-    /** Removes the replicas from the session that the quota does not allow to continue. */
+    /** Removes lagging throttled replicas from the session while the quota is exceeded. */
     void removeThrottled() {
         if (!quota.isExceeded()) {
             return;

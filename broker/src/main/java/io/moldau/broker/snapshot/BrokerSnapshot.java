@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state of this broker. Rows of different loops are not of exactly the same moment.
+ * The state of this broker. Each loop captures its rows at a slightly different time.
  *
  * @param replicas all replicas on this broker, in no order
- * @param groups those that this broker coordinates
+ * @param groups counts the groups that this broker coordinates
  * @param coordinators the replicas of the logs of group coordinators and transaction coordinators
  * @param cluster the state of the cluster, if this broker is its controller
  */

@@ -43,7 +43,7 @@ public final class Snapshots {
     /** The longest wait of a blocking reader. */
     private static final long MAX_WAIT_MS = 2_000;
 
-    private record Taken(long atMs, CompletableFuture<BrokerSnapshot> result) {}
+    private record CachedSnapshot(long atMs, CompletableFuture<BrokerSnapshot> result) {}
 
     private final Partitions partitions;
     private final LogStore logs;
@@ -52,7 +52,7 @@ public final class Snapshots {
     private final Supplier<Optional<ClusterImage>> cluster;
     private final Loop home;
     private final Clock clock;
-    private final AtomicReference<@Nullable Taken> latest = new AtomicReference<>();
+    private final AtomicReference<@Nullable CachedSnapshot> latest = new AtomicReference<>();
     private volatile BrokerSnapshot lastAwaited = BrokerSnapshot.EMPTY;
 
     /**
@@ -83,11 +83,11 @@ public final class Snapshots {
      */
     public CompletableFuture<BrokerSnapshot> latest() {
         long nowMs = clock.monotonicMs();
-        Taken last = latest.get();
+        CachedSnapshot last = latest.get();
         if (last != null && (!last.result().isDone() || nowMs - last.atMs() < MAX_AGE_MS)) {
             return last.result();
         }
-        Taken next = new Taken(nowMs, new CompletableFuture<>());
+        CachedSnapshot next = new CachedSnapshot(nowMs, new CompletableFuture<>());
         if (!latest.compareAndSet(last, next)) {
             return latest();
         }
@@ -102,9 +102,9 @@ public final class Snapshots {
      */
     public BrokerSnapshot await() {
         CompletableFuture<BrokerSnapshot> next = latest();
-        Taken taken = latest.get();
+        CachedSnapshot cached = latest.get();
         // A scrape reads many metrics: they must not wait one after the other for the same snapshot.
-        long waitedMs = taken == null ? 0 : clock.monotonicMs() - taken.atMs();
+        long waitedMs = cached == null ? 0 : clock.monotonicMs() - cached.atMs();
         if (!next.isDone() && waitedMs >= MAX_WAIT_MS) {
             return lastAwaited;
         }
@@ -118,7 +118,7 @@ public final class Snapshots {
         return lastAwaited;
     }
 
-    private void take(Consumer<BrokerSnapshot> taken) {
+    private void take(Consumer<BrokerSnapshot> callback) {
         Gather.each(
                 home,
                 partitions.shards(),
@@ -131,7 +131,7 @@ public final class Snapshots {
                                 List.of(groups, transactions),
                                 (Coordinators<?> kind, Consumer<List<CoordinatorStatus>> done) ->
                                         kind.describe(home, done),
-                                (List<List<CoordinatorStatus>> coordinators) -> taken.accept(new BrokerSnapshot(
+                                (List<List<CoordinatorStatus>> coordinators) -> callback.accept(new BrokerSnapshot(
                                         byPartition(replicas),
                                         logs.directories().stream()
                                                 .map(LogDirRow::of)
@@ -153,7 +153,7 @@ public final class Snapshots {
         shard.loop().execute(() -> describe(shard, List.copyOf(shard.partitions()), new ArrayList<>(), done));
     }
 
-    /** Describes the next replicas; requests that arrive meanwhile come before those that are left. */
+    /** Describes the next replicas; requests that arrive meanwhile run before the remaining replicas. */
     private static void describe(
             PartitionShard shard, List<Partition> all, List<ReplicaRow> rows, Consumer<List<ReplicaRow>> done) {
         int end = Math.min(all.size(), rows.size() + ROWS_AT_ONCE);

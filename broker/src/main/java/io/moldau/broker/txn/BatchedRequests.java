@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Requests of one API to other brokers, each made of many parts: one request is in flight to each broker, and the parts
- * that come meanwhile go into the next. So the answers come in the order of the parts. On the home loop.
+ * Batches items ("parts") into requests of one API to other brokers: one request is in flight to each broker, and the
+ * parts that come meanwhile go into the next. So the answers come in the order of the parts. On the home loop.
  *
  * @param <P> a part
  * @param <R> the response
@@ -31,16 +31,16 @@ final class BatchedRequests<P, R> {
     /** Bounds a request where thousands of transactions end at once: a transactional id may have 32 KB. */
     private static final int MAX_PARTS = 1_000;
 
-    /** How parts become requests, and what becomes of the answers. */
+    /** Builds requests from parts, and handles the responses. */
     interface Api<P, R> {
 
         /** The key of a part, such as its producer; a request contains each key once. */
         Object key(P part);
 
-        /** What the request says of the key: parts with the same key and other contents go into the next request. */
+        /** The value for the key: parts with the same key but a different value go into the next request. */
         Object content(P part);
 
-        /** A request, in the versions that fit. */
+        /** Builds the request, with its range of versions. */
         Call<?> call(List<P> parts, RpcCallback<R> callback);
 
         void onResponse(List<P> parts, R response);
@@ -61,7 +61,7 @@ final class BatchedRequests<P, R> {
         this.random = random;
     }
 
-    /** Sends a part; false if the broker has no address for other brokers. */
+    /** Sends a part; false if the broker has no inter-broker listener. */
     boolean send(BrokerRegistration broker, P part) {
         HostPort address = broker.endpoint(listener).map(Endpoint::address).orElse(null);
         if (address == null) {
@@ -90,7 +90,7 @@ final class BatchedRequests<P, R> {
 
         private final BrokerClient client;
         private List<P> waiting = new ArrayList<>();
-        private List<P> sent = List.of();
+        private List<P> inFlight = List.of();
 
         Queue(BrokerClient client) {
             this.client = client;
@@ -98,7 +98,7 @@ final class BatchedRequests<P, R> {
 
         void add(P part) {
             waiting.add(part);
-            if (sent.isEmpty()) {
+            if (inFlight.isEmpty()) {
                 sendNext();
             }
         }
@@ -112,34 +112,34 @@ final class BatchedRequests<P, R> {
             List<P> later = new ArrayList<>();
             for (P part : waiting) {
                 Object content = api.content(part);
-                Object named = contents.putIfAbsent(api.key(part), content);
-                boolean fits = next.size() < MAX_PARTS && (named == null || named.equals(content));
+                Object existing = contents.putIfAbsent(api.key(part), content);
+                boolean fits = next.size() < MAX_PARTS && (existing == null || existing.equals(content));
                 (fits ? next : later).add(part);
             }
             waiting = later;
-            sent = next;
+            inFlight = next;
             client.send(api.call(next, this));
         }
 
         @Override
         public void onResponse(R response, int version) {
-            List<P> answered = sent;
-            sent = List.of();
+            List<P> answered = inFlight;
+            inFlight = List.of();
             api.onResponse(answered, response);
             continueSending();
         }
 
         @Override
         public void onFailure(RpcFailure failure) {
-            List<P> failed = sent;
-            sent = List.of();
+            List<P> failed = inFlight;
+            inFlight = List.of();
             api.onFailure(failed, failure);
             continueSending();
         }
 
         /** A callback may have added a part, and so have sent the next request already. */
         private void continueSending() {
-            if (sent.isEmpty()) {
+            if (inFlight.isEmpty()) {
                 sendNext();
             }
         }

@@ -3,7 +3,7 @@ package io.moldau.broker.txn;
 /**
  * The features that every broker supports, which clients receive with ApiVersions (KIP-584).
  *
- * @param epoch tells a later value from an earlier one, whichever broker sends it; −1 while nothing is known
+ * @param epoch orders the values, even across brokers; −1 while nothing is known
  * @param transactionVersion {@link #EPOCH_PER_TRANSACTION}, or 0
  */
 public record FinalizedFeatures(long epoch, int transactionVersion) {

@@ -6,7 +6,7 @@ import io.moldau.protocol.api.ErrorCode;
 /**
  * The answer to a producer that asks for its id and epoch, or that ends a transaction and receives the next epoch.
  *
- * @param producer −1 and −1 with an error
+ * @param producer its id and epoch are −1 on error
  */
 public record InitProducerIdResult(ErrorCode error, TransactionalProducer producer) {
 

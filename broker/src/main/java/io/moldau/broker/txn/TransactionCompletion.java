@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends transactions (KIP-98): first the decision goes through the log, then the marker to every partition, then the
- * record that says so. A coordinator that finds a decision in its log continues from there, and sends every marker
- * again. Owned by the partition's loop.
+ * Ends transactions (KIP-98): logs the decision, sends the marker to every partition, then logs the completion. A
+ * coordinator that finds a decision in its log continues from there, and sends every marker again. Owned by the
+ * partition's loop.
  */
 final class TransactionCompletion {
 
@@ -52,7 +52,7 @@ final class TransactionCompletion {
         this.clock = clock;
     }
 
-    /** Continues what earlier coordinators have decided. */
+    /** Completes the transactions that earlier coordinators have decided. */
     void begin() {
         transactions.open().forEach(this::complete);
     }
@@ -86,11 +86,11 @@ final class TransactionCompletion {
      * Decides a transaction.
      *
      * @param prepared the metadata with the decision
-     * @param replicated runs once, now or later: NONE when no failure can change the decision any more
+     * @param onReplicated runs once, now or later: NONE when no failure can change the decision any more
      */
-    void decide(String id, TransactionMetadata prepared, Consumer<ErrorCode> replicated) {
+    void decide(String id, TransactionMetadata prepared, Consumer<ErrorCode> onReplicated) {
         transactions.append(id, prepared, error -> {
-            replicated.accept(error);
+            onReplicated.accept(error);
             if (error == ErrorCode.NONE) {
                 sendMarkers(id, prepared);
             } else {
@@ -100,7 +100,7 @@ final class TransactionCompletion {
     }
 
     /**
-     * Sends the markers of a decision that the log has. They must not leave before every in-sync replica has the
+     * Sends the markers of a decision that the log has. They must not be sent before every in-sync replica has the
      * decision: another coordinator could decide otherwise.
      */
     private void complete(String id) {
@@ -139,8 +139,8 @@ final class TransactionCompletion {
             return;
         }
         transactions.append(id, prepared.completed(clock.wallMs()), error -> {
-            // Only a record that the log refused is written again. One that is in the log counts, however late its
-            // replicas are: the producer may have begun, and decided, its next transaction.
+            // Only a record that the log refused is written again. One that is in the log counts, even if its
+            // replication times out: the producer may have begun, and decided, its next transaction.
             if (error != ErrorCode.NONE && prepared.equals(transactions.find(id))) {
                 retryLater(id);
             } else {

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction coordinator of one partition of {@code __transaction_state} during one term (KIP-98). Every method
- * runs on the partition's loop and replies once, now or later, on that loop. The caller has made sure that the
- * transactional id is this partition's, and that the topics exist.
+ * The transaction coordinator of one partition of {@code __transaction_state} while this broker leads it (KIP-98).
+ * Every method runs on the partition's loop and replies once, now or later, on that loop. The caller has made sure that
+ * the transactional id is this partition's, and that the topics exist.
  *
  * <p>The coordinator confirms a change only when every in-sync replica has its record.
  */
@@ -70,7 +70,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     }
 
     /**
-     * Makes the caller the one producer of a transactional id. An open transaction of the previous producer is aborted
+     * Makes the caller the sole producer of a transactional id. An open transaction of the previous producer is aborted
      * first; the caller has to ask again until that is done.
      *
      * @param expected the caller's previous producer id and epoch, when it continues after an error (KIP-360); null for
@@ -79,29 +79,29 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     public void initProducerId(
             String id, int timeoutMs, @Nullable TransactionalProducer expected, Consumer<InitProducerIdResult> reply) {
         loop.assertOnLoop();
-        TransactionMetadata known = transactions.find(id);
+        TransactionMetadata current = transactions.find(id);
         if (timeoutMs <= 0 || timeoutMs > config.maxTimeoutMs()) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
         } else if (transactions.isPending(id)) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
-        } else if (known == null) {
+        } else if (current == null) {
             withProducerId(
                     id, producerId -> TransactionMetadata.of(producerId, null, timeoutMs, clock.wallMs()), reply);
-        } else if (!known.admits(expected)) {
+        } else if (!current.admits(expected)) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.PRODUCER_FENCED));
-        } else if (known.state().isPrepared()) {
+        } else if (current.state().isPrepared()) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
-        } else if (known.state() == TransactionState.ONGOING) {
+        } else if (current.state() == TransactionState.ONGOING) {
             completion.decide(
                     id,
-                    known.fenced(clock.wallMs()),
+                    current.fenced(clock.wallMs()),
                     error -> reply.accept(InitProducerIdResult.failed(
                             error == ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : error)));
-        } else if (known.needsProducerId(expected)) {
+        } else if (current.needsProducerId(expected)) {
             withProducerId(
                     id, producerId -> TransactionMetadata.of(producerId, expected, timeoutMs, clock.wallMs()), reply);
         } else {
-            initialize(id, known.initialized(expected, timeoutMs, clock.wallMs()), reply);
+            initialize(id, current.initialized(expected, timeoutMs, clock.wallMs()), reply);
         }
     }
 
@@ -139,15 +139,15 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     public void addPartitions(
             String id, TransactionalProducer producer, Set<TopicPartition> partitions, Consumer<ErrorCode> reply) {
         loop.assertOnLoop();
-        TransactionMetadata known = transactions.find(id);
-        ErrorCode refusal = check(known, producer);
-        if (known == null || refusal != ErrorCode.NONE) {
+        TransactionMetadata current = transactions.find(id);
+        ErrorCode refusal = check(current, producer);
+        if (current == null || refusal != ErrorCode.NONE) {
             reply.accept(refusal);
-        } else if (known.state() == TransactionState.ONGOING
-                && known.partitions().containsAll(partitions)) {
+        } else if (current.state() == TransactionState.ONGOING
+                && current.partitions().containsAll(partitions)) {
             transactions.await(reply);
-        } else if (known.state() != TransactionState.ONGOING
-                && (transactions.isPending(id) || known.state().isPrepared())) {
+        } else if (current.state() != TransactionState.ONGOING
+                && (transactions.isPending(id) || current.state().isPrepared())) {
             completion.awaitEnd(id, isComplete -> {
                 if (isComplete) {
                     addPartitions(id, producer, partitions, reply);
@@ -156,19 +156,19 @@ public final class TransactionCoordinator implements ActiveCoordinator {
                 }
             });
         } else {
-            transactions.append(id, known.withPartitions(partitions, clock.wallMs()), reply);
+            transactions.append(id, current.withPartitions(partitions, clock.wallMs()), reply);
         }
     }
 
-    private static ErrorCode check(@Nullable TransactionMetadata known, TransactionalProducer producer) {
-        if (known == null || known.producer().id() != producer.id()) {
+    private static ErrorCode check(@Nullable TransactionMetadata current, TransactionalProducer producer) {
+        if (current == null || current.producer().id() != producer.id()) {
             return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
         }
-        return known.producer().epoch() == producer.epoch() ? ErrorCode.NONE : ErrorCode.PRODUCER_FENCED;
+        return current.producer().epoch() == producer.epoch() ? ErrorCode.NONE : ErrorCode.PRODUCER_FENCED;
     }
 
     /**
-     * Tells the leaders of partitions whether these are in the producer's transaction (KIP-890).
+     * Checks, for a partition leader, whether partitions are in the producer's transaction (KIP-890).
      *
      * @param reply receives NONE for each that is, TRANSACTION_ABORTABLE for each that is not, or one error for all
      */
@@ -178,18 +178,18 @@ public final class TransactionCoordinator implements ActiveCoordinator {
             Set<TopicPartition> partitions,
             Consumer<Map<TopicPartition, ErrorCode>> reply) {
         loop.assertOnLoop();
-        TransactionMetadata known = transactions.find(id);
-        ErrorCode refusal = check(known, producer);
-        if (known == null || refusal != ErrorCode.NONE) {
+        TransactionMetadata current = transactions.find(id);
+        ErrorCode refusal = check(current, producer);
+        if (current == null || refusal != ErrorCode.NONE) {
             reply.accept(all(partitions, refusal));
-        } else if (known.state().isPrepared()) {
+        } else if (current.state().isPrepared()) {
             reply.accept(all(partitions, ErrorCode.CONCURRENT_TRANSACTIONS));
         } else {
             // The next coordinator must know of a partition before anything is written there.
             transactions.await(error -> {
                 Map<TopicPartition, ErrorCode> errors = all(partitions, ErrorCode.TRANSACTION_ABORTABLE);
                 errors.replaceAll(
-                        (partition, absent) -> known.partitions().contains(partition) ? ErrorCode.NONE : absent);
+                        (partition, absent) -> current.partitions().contains(partition) ? ErrorCode.NONE : absent);
                 reply.accept(error == ErrorCode.NONE ? errors : all(partitions, error));
             });
         }
@@ -204,15 +204,15 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     /** Commits or aborts the producer's transaction. The reply does not wait for the markers. */
     public void endTransaction(String id, TransactionalProducer producer, boolean commit, Consumer<ErrorCode> reply) {
         loop.assertOnLoop();
-        TransactionMetadata known = transactions.find(id);
-        ErrorCode refusal = check(known, producer);
-        if (known == null || refusal != ErrorCode.NONE) {
+        TransactionMetadata current = transactions.find(id);
+        ErrorCode refusal = check(current, producer);
+        if (current == null || refusal != ErrorCode.NONE) {
             reply.accept(refusal);
-        } else if (transactions.isPending(id) || known.state().isPrepared()) {
+        } else if (transactions.isPending(id) || current.state().isPrepared()) {
             reply.accept(ErrorCode.CONCURRENT_TRANSACTIONS);
-        } else if (known.state() == TransactionState.ONGOING) {
-            completion.decide(id, known.prepared(commit, clock.wallMs()), reply);
-        } else if (known.state() == (commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT)) {
+        } else if (current.state() == TransactionState.ONGOING) {
+            completion.decide(id, current.prepared(commit, clock.wallMs()), reply);
+        } else if (current.state() == (commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT)) {
             // The producer did not receive the first answer.
             reply.accept(ErrorCode.NONE);
         } else {
@@ -227,21 +227,21 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     public void endWithNextEpoch(
             String id, TransactionalProducer producer, boolean commit, Consumer<InitProducerIdResult> reply) {
         loop.assertOnLoop();
-        TransactionMetadata known = transactions.find(id);
+        TransactionMetadata current = transactions.find(id);
         // The producer did not receive the first answer.
-        boolean isRepeated = known != null && known.hasEndedWithNextEpoch() && producer.equals(known.previous());
-        ErrorCode refusal = isRepeated ? ErrorCode.NONE : check(known, producer);
-        if (known == null || refusal != ErrorCode.NONE) {
+        boolean isRepeated = current != null && current.hasEndedWithNextEpoch() && producer.equals(current.previous());
+        ErrorCode refusal = isRepeated ? ErrorCode.NONE : check(current, producer);
+        if (current == null || refusal != ErrorCode.NONE) {
             reply.accept(InitProducerIdResult.failed(refusal));
-        } else if (transactions.isPending(id) || known.state().isPrepared()) {
+        } else if (transactions.isPending(id) || current.state().isPrepared()) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (isRepeated
-                ? known.state().isCommit() == commit
-                : commit && known.state().isCommit()) {
-            continueAs(id, known, reply);
-        } else if (!isRepeated && (known.state() == TransactionState.ONGOING || !commit)) {
-            // Also without any partition: a batch of the aborted transaction may still be in flight.
-            TransactionMetadata prepared = known.preparedWithNextEpoch(commit, clock.wallMs());
+                ? current.state().isCommit() == commit
+                : commit && current.state().isCommit()) {
+            continueAs(id, current, reply);
+        } else if (!isRepeated && (current.state() == TransactionState.ONGOING || !commit)) {
+            // Abort even an empty transaction: a batch of the aborted transaction may still be in flight.
+            TransactionMetadata prepared = current.preparedWithNextEpoch(commit, clock.wallMs());
             completion.decide(id, prepared, error -> answerEnd(prepared, error, reply));
         } else {
             reply.accept(InitProducerIdResult.failed(ErrorCode.INVALID_TXN_STATE));
@@ -260,15 +260,15 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     }
 
     /** Replies with the producer id and epoch for the next transaction, once the last one is complete. */
-    private void continueAs(String id, TransactionMetadata known, Consumer<InitProducerIdResult> reply) {
-        if (known.isExhausted()) {
-            withProducerId(id, known::withProducerId, reply);
+    private void continueAs(String id, TransactionMetadata current, Consumer<InitProducerIdResult> reply) {
+        if (current.isExhausted()) {
+            withProducerId(id, current::withProducerId, reply);
         } else {
-            reply.accept(new InitProducerIdResult(ErrorCode.NONE, known.producer()));
+            reply.accept(new InitProducerIdResult(ErrorCode.NONE, current.producer()));
         }
     }
 
-    /** A transactional id as it is now, or null if it is not known. */
+    /** The current metadata of a transactional id, or null if it is not known. */
     public @Nullable TransactionMetadata describe(String id) {
         loop.assertOnLoop();
         return transactions.find(id);
@@ -277,7 +277,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     /** An id with its metadata. */
     public record Listed(String id, TransactionMetadata metadata) {}
 
-    /** The ids of this partition whose metadata is asked for, as they are now. */
+    /** The transactional ids of this partition whose current metadata matches the filter. */
     public List<Listed> list(Predicate<TransactionMetadata> filter) {
         loop.assertOnLoop();
         List<Listed> listed = new ArrayList<>();

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts the transactions that have outlived their timeout, and removes the transactional ids that were not used for
- * long. Owned by the partition's loop.
+ * Aborts the transactions that have outlived their timeout, and removes the transactional ids that have expired. Owned
+ * by the partition's loop.
  */
 final class TransactionExpiration {
 
@@ -26,8 +26,8 @@ final class TransactionExpiration {
     private final TransactionConfig config;
     private final Loop loop;
     private final Clock clock;
-    private Loop.@Nullable Timer aborting;
-    private Loop.@Nullable Timer removing;
+    private Loop.@Nullable Timer abortTimer;
+    private Loop.@Nullable Timer expirationTimer;
     private boolean ended;
 
     TransactionExpiration(
@@ -44,17 +44,17 @@ final class TransactionExpiration {
     }
 
     void begin() {
-        aborting = loop.schedule(config.abortIntervalMs(), this::abortTimedOut);
-        removing = loop.schedule(config.idExpirationIntervalMs(), this::removeExpired);
+        abortTimer = loop.schedule(config.abortIntervalMs(), this::abortTimedOut);
+        expirationTimer = loop.schedule(config.idExpirationIntervalMs(), this::removeExpired);
     }
 
     void end() {
         ended = true;
-        if (aborting != null) {
-            aborting.cancel();
+        if (abortTimer != null) {
+            abortTimer.cancel();
         }
-        if (removing != null) {
-            removing.cancel();
+        if (expirationTimer != null) {
+            expirationTimer.cancel();
         }
     }
 
@@ -70,7 +70,7 @@ final class TransactionExpiration {
                 completion.decide(id, open.fenced(nowMs), error -> {});
             }
         }
-        aborting = loop.schedule(config.abortIntervalMs(), this::abortTimedOut);
+        abortTimer = loop.schedule(config.abortIntervalMs(), this::abortTimedOut);
     }
 
     private void removeExpired() {
@@ -95,7 +95,7 @@ final class TransactionExpiration {
         if (ids.hasNext()) {
             loop.execute(() -> remove(ids));
         } else {
-            removing = loop.schedule(config.idExpirationIntervalMs(), this::removeExpired);
+            expirationTimer = loop.schedule(config.idExpirationIntervalMs(), this::removeExpired);
         }
     }
 

@@ -12,9 +12,10 @@ public interface TransactionMarkerChannel {
     /**
      * Writes a marker to partitions, and tries again until each has it or no longer exists. Any thread.
      *
-     * @param isObsolete whether the coordinator's term has ended, so that another coordinator sends the marker; any
-     *     thread asks
-     * @param written runs on any thread, once, when all partitions have the marker; never if it became obsolete
+     * @param isObsolete whether the coordinator has resigned, so that another coordinator sends the marker; called on
+     *     any thread
+     * @param onComplete runs on any thread, once, when all partitions have the marker; never if it became obsolete
      */
-    void send(TransactionMarker marker, Set<TopicPartition> partitions, BooleanSupplier isObsolete, Runnable written);
+    void send(
+            TransactionMarker marker, Set<TopicPartition> partitions, BooleanSupplier isObsolete, Runnable onComplete);
 }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the markers of all coordinators of this broker to the leaders of the partitions (KIP-98): markers for the same
- * leader share a request. A marker that a leader does not take is sent again, to whichever broker leads by then. On the
+ * leader share a request. A marker that a leader rejects is sent again, to whichever broker leads by then. On the
  * home loop.
  */
 public final class TransactionMarkerSender implements TransactionMarkerChannel {
@@ -70,22 +70,22 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
         private final TransactionMarker marker;
         private final Set<TopicPartition> missing;
         private final BooleanSupplier isObsolete;
-        private final Runnable written;
+        private final Runnable onComplete;
 
         PendingTransaction(
                 TransactionMarker marker,
                 Set<TopicPartition> partitions,
                 BooleanSupplier isObsolete,
-                Runnable written) {
+                Runnable onComplete) {
             this.marker = marker;
             this.missing = new HashSet<>(partitions);
             this.isObsolete = isObsolete;
-            this.written = written;
+            this.onComplete = onComplete;
         }
     }
 
     /** The marker of one partition. */
-    private record Write(PendingTransaction ending, TopicPartition partition) {}
+    private record Write(PendingTransaction transaction, TopicPartition partition) {}
 
     /** How many markers wait until their partition has a leader that takes them. Any thread. */
     public int waiting() {
@@ -94,19 +94,19 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
 
     @Override
     public void send(
-            TransactionMarker marker, Set<TopicPartition> partitions, BooleanSupplier isObsolete, Runnable written) {
+            TransactionMarker marker, Set<TopicPartition> partitions, BooleanSupplier isObsolete, Runnable onComplete) {
         if (partitions.isEmpty()) {
-            written.run();
+            onComplete.run();
             return;
         }
         dialer.loop().run(() -> {
-            PendingTransaction ending = new PendingTransaction(marker, partitions, isObsolete, written);
-            partitions.forEach(partition -> send(new Write(ending, partition)));
+            PendingTransaction transaction = new PendingTransaction(marker, partitions, isObsolete, onComplete);
+            partitions.forEach(partition -> send(new Write(transaction, partition)));
         });
     }
 
     private void send(Write write) {
-        if (write.ending().isObsolete.getAsBoolean()) {
+        if (write.transaction().isObsolete.getAsBoolean()) {
             return;
         }
         MetadataImage now = image.get();
@@ -138,9 +138,9 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
     }
 
     private static void onWritten(Write write) {
-        PendingTransaction ending = write.ending();
-        if (ending.missing.remove(write.partition()) && ending.missing.isEmpty()) {
-            ending.written.run();
+        PendingTransaction transaction = write.transaction();
+        if (transaction.missing.remove(write.partition()) && transaction.missing.isEmpty()) {
+            transaction.onComplete.run();
         }
     }
 
@@ -148,21 +148,22 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
 
         @Override
         public Object key(Write write) {
-            return write.ending().marker.producerId();
+            return write.transaction().marker.producerId();
         }
 
         @Override
         public Object content(Write write) {
-            return write.ending();
+            return write.transaction();
         }
 
         @Override
         public Call<?> call(List<Write> writes, RpcCallback<WriteTxnMarkersResponse> callback) {
-            Map<PendingTransaction, Map<String, List<Integer>>> endings = new LinkedHashMap<>();
-            writes.forEach(write -> endings.computeIfAbsent(write.ending(), ending -> new LinkedHashMap<>())
+            Map<PendingTransaction, Map<String, List<Integer>>> transactions = new LinkedHashMap<>();
+            writes.forEach(write -> transactions
+                    .computeIfAbsent(write.transaction(), transaction -> new LinkedHashMap<>())
                     .computeIfAbsent(write.partition().topic(), topic -> new ArrayList<>())
                     .add(write.partition().partition()));
-            WriteTxnMarkersRequest request = new WriteTxnMarkersRequest(endings.entrySet().stream()
+            WriteTxnMarkersRequest request = new WriteTxnMarkersRequest(transactions.entrySet().stream()
                     .map(each -> entry(each.getKey().marker, each.getValue()))
                     .toList());
             return Call.of(
@@ -198,20 +199,20 @@ public final class TransactionMarkerSender implements TransactionMarkerChannel {
             }
             writes.forEach(write -> onAnswer(
                     write,
-                    errors.getOrDefault(write.ending().marker.producerId(), Map.of())
+                    errors.getOrDefault(write.transaction().marker.producerId(), Map.of())
                             .getOrDefault(write.partition(), ErrorCode.UNKNOWN_SERVER_ERROR)));
         }
 
         private void onAnswer(Write write, ErrorCode error) {
             switch (error) {
-                // The partition has a later epoch of the producer, so this transaction has ended there; or it cannot
-                // have any.
+                // The partition has a later epoch of the producer, so this transaction has ended there; or its record
+                // format has no transactions.
                 case NONE, INVALID_PRODUCER_EPOCH, UNSUPPORTED_FOR_MESSAGE_FORMAT -> onWritten(write);
                 default -> {
                     LOG.debug(
                             "{}: the marker of producer {} is sent again: {}",
                             write.partition(),
-                            write.ending().marker.producerId(),
+                            write.transaction().marker.producerId(),
                             error);
                     sendLater(write);
                 }

@@ -8,15 +8,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the coordinator knows of a transactional id. Immutable: each method that takes the time gives the metadata after
- * one transition, and the caller has made sure that the transition is allowed.
+ * The coordinator's state for a transactional id. Immutable: each method with a {@code nowMs} parameter returns the
+ * metadata after one transition, and the caller has made sure that the transition is allowed.
  *
  * @param producer the one producer that may use the id
- * @param previous the producer that became {@code producer}, as it asked for a higher epoch (KIP-360) or ended a
- *     transaction that raised it (KIP-890): it may not have received the answer and ask again. Null if there is none.
- *     It survives a change of coordinator only in the second case
+ * @param previous the producer id and epoch before the last epoch bump, by InitProducerId (KIP-360) or by EndTxn
+ *     (KIP-890); used to recognise a retry of that request. Null if there is none. It survives a change of coordinator
+ *     only in the second case
  * @param timeoutMs how long a transaction may last
- * @param partitions those of the open transaction
+ * @param partitions the partitions of the open transaction
  * @param startMs wall time when the last transaction began, −1 before the producer's first
  * @param updateMs wall time of the last transition
  */
@@ -48,8 +48,8 @@ public record TransactionMetadata(
     }
 
     /**
-     * Whether a caller may initialize the id: a new producer takes it from the current one, and a producer that names
-     * itself must not have been replaced. A retry is refused once the new epoch is in use.
+     * Whether a caller may initialize the id: a new producer always may, and a producer that sends its id and epoch
+     * must not have been fenced. A retry is refused once the new epoch is in use.
      *
      * @param expected the caller's previous producer id and epoch, or null for a new one
      */
@@ -62,7 +62,7 @@ public record TransactionMetadata(
         return isExhausted() || (producer.epoch() >= LAST_EPOCH && (expected == null || expected.equals(producer)));
     }
 
-    /** The next epoch for the producer; the current one for a producer that asks again. */
+    /** Bumps the producer epoch, unless the request is a retry. */
     TransactionMetadata initialized(@Nullable TransactionalProducer expected, int newTimeoutMs, long nowMs) {
         return expected != null && expected.equals(previous)
                 ? initialized(producer, previous, newTimeoutMs, nowMs)
@@ -95,12 +95,15 @@ public record TransactionMetadata(
 
     /** The producer has ended its transaction. */
     TransactionMetadata prepared(boolean commit, long nowMs) {
-        return in(commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT, partitions, nowMs);
+        return withState(commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT, partitions, nowMs);
     }
 
-    /** The same with the next epoch, so that nothing late can touch the next transaction (KIP-890). */
+    /**
+     * Like {@link #prepared}, but bumps the epoch, so that no delayed request can affect the next transaction
+     * (KIP-890).
+     */
     TransactionMetadata preparedWithNextEpoch(boolean commit, long nowMs) {
-        return prepared(commit, nowMs).as(nextEpoch());
+        return prepared(commit, nowMs).withProducer(nextEpoch());
     }
 
     /** The producer goes on under a new producer id. */
@@ -115,7 +118,7 @@ public record TransactionMetadata(
                 updateMs);
     }
 
-    private TransactionMetadata as(TransactionalProducer next) {
+    private TransactionMetadata withProducer(TransactionalProducer next) {
         return new TransactionMetadata(next, producer, timeoutMs, state, partitions, startMs, updateMs);
     }
 
@@ -128,10 +131,11 @@ public record TransactionMetadata(
     /** Every partition has the marker. */
     TransactionMetadata completed(long nowMs) {
         boolean isCommit = state == TransactionState.PREPARE_COMMIT;
-        return in(isCommit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT, Set.of(), nowMs);
+        return withState(
+                isCommit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT, Set.of(), nowMs);
     }
 
-    private TransactionMetadata in(TransactionState next, Set<TopicPartition> nextPartitions, long nowMs) {
+    private TransactionMetadata withState(TransactionState next, Set<TopicPartition> nextPartitions, long nowMs) {
         return new TransactionMetadata(producer, previous, timeoutMs, next, nextPartitions, startMs, nowMs);
     }
 }

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which partition a transactional id is kept in, which broker coordinates its transactions, and in which version of
- * their protocol. The coordinator is the leader of that partition; early versions of Moldau lead it without
- * coordinating. What a broker can do is in its registration. Controllers do not pass that on, so each broker watches
- * the registrations of all. Written on the home loop; any thread may ask.
+ * Finds the partition and the coordinator of a transactional id, and the cluster's transaction version. The coordinator
+ * is the leader of that partition; early versions of Moldau lead it without coordinating. A broker lists its features
+ * in its registration. Controllers do not forward them, so each broker watches all registrations. Written on the home
+ * loop; any thread may ask.
  */
 public final class TransactionPlacement {
 
@@ -33,12 +33,12 @@ public final class TransactionPlacement {
     private final MetadataStore store;
     private final Supplier<MetadataImage> image;
 
-    /** The brokers whose registrations are watched, which ends with the session. Home loop. */
+    /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. Home loop. */
     private final Set<Integer> watched = new HashSet<>();
 
     private long sessionId;
 
-    /** The registrations that exist, as far as they were read. Replaced, never changed. */
+    /** The registrations read so far. Replaced, never changed. */
     private volatile Map<Integer, BrokerFeatures> brokerFeatures = Map.of();
 
     private volatile FinalizedFeatures features = FinalizedFeatures.UNKNOWN;
@@ -136,7 +136,8 @@ public final class TransactionPlacement {
     }
 
     /**
-     * The coordinator of a transactional id; null while no broker leads its partition, or one that cannot coordinate.
+     * The coordinator of a transactional id; null if its partition has no leader, or the leader cannot coordinate
+     * transactions.
      */
     public @Nullable BrokerRegistration coordinatorOf(String transactionalId) {
         TopicPartition partition = partitionOf(transactionalId);

@@ -3,7 +3,7 @@ package io.moldau.broker.txn;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Where the transaction of a transactional id stands, with Kafka's names and numbers. */
+/** The state of a transaction, with Kafka's names and numbers. */
 public enum TransactionState {
 
     /** The id has a producer, whose first transaction has not begun. */
@@ -24,7 +24,7 @@ public enum TransactionState {
     /** Every partition of the aborted transaction has its marker. */
     COMPLETE_ABORT(5, "CompleteAbort"),
 
-    /** Kafka's state while it removes an id. Clients may filter by it; no id of ours is ever in it. */
+    /** Kafka's state while it removes an id. Clients may filter by it; Moldau never enters it. */
     DEAD(6, "Dead"),
 
     /** Kafka's state while it raises the epoch of a producer to abort its transaction; otherwise as {@link #DEAD}. */
@@ -53,7 +53,7 @@ public enum TransactionState {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }
 
-    /** Whether the last transaction is committed or aborted, in all its partitions or not. */
+    /** Whether the last transaction is committed or aborted, even if markers are still missing. */
     boolean isDecided() {
         return isPrepared() || this == COMPLETE_COMMIT || this == COMPLETE_ABORT;
     }

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactional ids of one partition during one term, and their transitions, which go through the log. The metadata
- * changes when the leader's log has the record. Until every in-sync replica has it the id is pending, and no other
- * transition of the id begins, except that more partitions are added. Owned by the partition's loop.
+ * The transactional ids of one partition while this broker leads it, and their transitions, which go through the log.
+ * The metadata changes when the leader's log has the record. Until every in-sync replica has it the id is pending, and
+ * no other transition of the id begins, except that more partitions are added. Owned by the partition's loop.
  */
 final class TransactionStateManager {
 
@@ -46,7 +46,7 @@ final class TransactionStateManager {
         return pending.containsKey(id);
     }
 
-    /** Blocks other transitions while the metadata of the next is not known yet, until {@link #release}. */
+    /** Blocks other transitions while the caller prepares the next one, until {@link #release}. */
     void reserve(String id) {
         pending.merge(id, 1, Integer::sum);
     }
@@ -58,28 +58,28 @@ final class TransactionStateManager {
     /**
      * Makes a transition.
      *
-     * @param replicated runs on the loop, once, now or later: NONE when every in-sync replica has the record. After an
-     *     error {@link #find} shows whether the transition was refused or may still take effect
+     * @param onReplicated runs on the loop, once, now or later: NONE when every in-sync replica has the record. After
+     *     an error {@link #find} shows whether the transition was refused or may still take effect
      */
-    void append(String id, TransactionMetadata next, Consumer<ErrorCode> replicated) {
+    void append(String id, TransactionMetadata next, Consumer<ErrorCode> onReplicated) {
         reserve(id);
         journal.append(List.of(new TransactionRecord(id, next)), error -> {
             release(id);
-            replicated.accept(
+            onReplicated.accept(
                     error == ErrorCode.MESSAGE_TOO_LARGE || error == ErrorCode.RECORD_LIST_TOO_LARGE
                             ? ErrorCode.UNKNOWN_SERVER_ERROR
                             : error);
         });
     }
 
-    /** Removes an id. One record a batch: ids may be so long that few of them fit. */
-    void remove(String id, Consumer<ErrorCode> replicated) {
-        journal.append(List.of(new TransactionRecord(id, null)), replicated);
+    /** Removes an id. One record per batch: ids may be so long that few of them fit. */
+    void remove(String id, Consumer<ErrorCode> onReplicated) {
+        journal.append(List.of(new TransactionRecord(id, null)), onReplicated);
     }
 
     /** Replies when every in-sync replica has all that {@link #find} shows now. */
-    void await(Consumer<ErrorCode> replicated) {
-        journal.awaitReplicated(replicated);
+    void await(Consumer<ErrorCode> onReplicated) {
+        journal.awaitReplicated(onReplicated);
     }
 
     /**

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the coordinator of a transaction whether a partition is in it, or to add it (KIP-890). A batch that is delayed
- * on its way and arrives after the end of its transaction would otherwise begin one that nothing ends, and hold back
- * the readers of committed records permanently.
+ * on its way and arrives after the end of its transaction would otherwise begin a hanging transaction, and block {@code
+ * read_committed} consumers permanently.
  */
 public final class TransactionVerifier {
 
@@ -96,7 +96,7 @@ public final class TransactionVerifier {
         return failures.sum();
     }
 
-    /** Asks about a partition and the transactions of an id, as {@link #verify} does. */
+    /** A check that calls {@link #verify} for this transactional id and partition. */
     public TransactionCheck check(String transactionalId, boolean addsPartitions, TopicPartition partition) {
         return new TransactionCheck() {
             @Override
@@ -139,7 +139,7 @@ public final class TransactionVerifier {
         }
     }
 
-    /** The coordinator's answer as producers understand it. */
+    /** Maps the coordinator's error to one that producers understand. */
     private static ErrorCode forProducer(ErrorCode error, boolean addsPartitions) {
         return switch (error) {
             case NONE, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING -> error;

@@ -9,14 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one partition of {@code __transaction_state}: each transactional id with its metadata.
- */
+/** The state of one partition of {@code __transaction_state}: each transactional id with its metadata. */
 public final class TransactionalIds implements CoordinatorState<TransactionRecord> {
 
     private final Map<String, TransactionMetadata> metadata = new HashMap<>();
 
-    /** The ids whose transaction is open: few of many. */
+    /** The ids whose transaction is open, usually a small fraction. */
     private final Set<String> open = new TreeSet<>();
 
     @Override

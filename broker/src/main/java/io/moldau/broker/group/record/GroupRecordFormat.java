@@ -24,7 +24,7 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
     private static final int OFFSET_KEY = 1;
     private static final int GROUP_KEY = 2;
 
-    /** The only version with a field for it. */
+    /** The only version with an expiry timestamp. */
     private static final int OFFSET_WITH_EXPIRY = 1;
 
     private static final int OFFSET = 3;

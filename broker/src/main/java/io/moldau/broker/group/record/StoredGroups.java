@@ -75,7 +75,7 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     @Override
     public void endTransaction(long producerId, boolean committed) {
         if (committed) {
-            // These are not newer than the offsets of other transactions that follow them in the log.
+            // Bypasses replay: these offsets must not supersede later pending offsets of other transactions.
             pending.commit(producerId).values().forEach(this::put);
         } else {
             pending.abort(producerId);

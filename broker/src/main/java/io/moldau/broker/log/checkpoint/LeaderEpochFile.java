@@ -45,7 +45,7 @@ public final class LeaderEpochFile {
         WholeFile.replaceText(disk, directory + "/" + NAME, text(epochs));
     }
 
-    /** Replaces the file without forcing it: the new content survives a kill, not a crash of the machine. */
+    /** Replaces the file without forcing it: the new content survives a kill, not a machine crash. */
     public static void writeLazily(Disk disk, String directory, List<EpochStart> epochs) throws IOException {
         WholeFile.replaceTextLazily(disk, directory + "/" + NAME, text(epochs));
     }

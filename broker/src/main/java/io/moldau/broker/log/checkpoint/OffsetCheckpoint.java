@@ -52,7 +52,7 @@ public final class OffsetCheckpoint {
         return new OffsetCheckpoint(disk, path);
     }
 
-    /** Reads a checkpoint. A damaged one is ignored, with a warning: without it, a start checks more of the logs. */
+    /** Reads a checkpoint. A damaged one is ignored, with a warning: without it, a restart checks more of the logs. */
     public static OffsetCheckpoint load(Disk disk, String path) throws IOException {
         var checkpoint = new OffsetCheckpoint(disk, path);
         try {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record ShutdownMarker(boolean clean, @Nullable String bootId) {
     public static final String CLEAN_NAME = ".kafka_cleanshutdown";
 
-    /** A file of our own; Kafka ignores names that it does not know. */
+    /** A Moldau-specific file; Kafka ignores names that it does not know. */
     public static final String BOOT_NAME = ".moldau_boot";
 
     private static final String CLEAN_CONTENT = "{\"version\":0,\"brokerEpoch\":-1}";
@@ -48,7 +48,7 @@ public record ShutdownMarker(boolean clean, @Nullable String bootId) {
     }
 
     /**
-     * Marks that writes may be lost: every start finds the directory as after a crash of the machine, until the
+     * Marks that writes may be lost: every restart finds the directory as after a machine crash, until the
      * controller knows of it and {@link #writeBootId} is called. Durable on return.
      */
     public static void markLostWrites(Disk disk) throws IOException {

@@ -48,7 +48,7 @@ public final class WholeFile {
         disk.syncDirectory(directoryOf(path));
     }
 
-    /** Replaces a text file without forcing it: the new content survives a kill, not a crash of the machine. */
+    /** Replaces a text file without forcing it: the new content survives a kill, not a machine crash. */
     public static void replaceTextLazily(Disk disk, String path, String content) throws IOException {
         writeTemporary(disk, path, content, false);
         disk.rename(path + TEMPORARY, path);

@@ -72,7 +72,7 @@ public record CleanableRange(long startOffset, long endOffset, long cleanBytes, 
         return rules.maxLagMs() < Long.MAX_VALUE ? segment.ageMs(cursor, nowMs, nowMs) - rules.maxLagMs() : 0;
     }
 
-    /** The dirty part of all bytes that a cleaning would read, from 0 to 1. */
+    /** The dirty fraction of the bytes that a cleaning would read, from 0 to 1. */
     public double ratio() {
         long allBytes = cleanBytes + dirtyBytes;
         return allBytes == 0 ? 0 : (double) dirtyBytes / allBytes;

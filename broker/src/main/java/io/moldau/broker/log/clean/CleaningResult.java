@@ -1,13 +1,13 @@
 package io.moldau.broker.log.clean;
 
 /**
- * What one cleaning has done, or several.
+ * The statistics of one or more cleanings.
  *
  * @param logs how many logs were cleaned
  * @param bytesBefore of the segments that were replaced
  * @param bytesAfter of their replacements
  * @param longestMs how long the longest cleaning took
- * @param keyMemoryShare the largest part that a cleaning used of its memory for keys, from 0 to 1
+ * @param keyMemoryShare the highest utilisation of the offset map, from 0 to 1
  * @param overdueMs the longest time that records had stayed dirty beyond {@code max.compaction.lag.ms}, or 0
  */
 public record CleaningResult(
@@ -16,7 +16,7 @@ public record CleaningResult(
     /** Nothing was cleaned. */
     public static final CleaningResult NONE = new CleaningResult(0, 0, 0, 0, 0, 0);
 
-    /** Both together. */
+    /** Combines two results. */
     public CleaningResult and(CleaningResult other) {
         return new CleaningResult(
                 logs + other.logs,
@@ -27,7 +27,7 @@ public record CleaningResult(
                 Math.max(overdueMs, other.overdueMs));
     }
 
-    /** How much was written for what was replaced, in percent. */
+    /** The size after cleaning as a percentage of the size before. */
     public int recopiedPercent() {
         return (int) (100 * bytesAfter / Math.max(1, bytesBefore));
     }

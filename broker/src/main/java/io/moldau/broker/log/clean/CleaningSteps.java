@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 final class CleaningSteps {
     private final LogContext context;
     private final CleanerLimits limits;
-    private final Consumer<@Nullable Throwable> stopped;
+    private final Consumer<@Nullable Throwable> onStopped;
     private Loop.@Nullable Timer pause;
     private boolean inBackground;
     private boolean aborted;
     private boolean ended;
 
-    /** @param stopped runs on the loop if there is no next step; receives the error, or null after an abort */
-    CleaningSteps(LogContext context, CleanerLimits limits, Consumer<@Nullable Throwable> stopped) {
+    /** @param onStopped runs on the loop if there is no next step; receives the error, or null after an abort */
+    CleaningSteps(LogContext context, CleanerLimits limits, Consumer<@Nullable Throwable> onStopped) {
         this.context = context;
         this.limits = limits;
-        this.stopped = stopped;
+        this.onStopped = onStopped;
     }
 
     /** Runs a step; {@code then} receives its result unless the cleaning stops. */
@@ -39,7 +39,7 @@ final class CleaningSteps {
             inBackground = false;
             always.accept(result);
             if (error != null || aborted || !context.dir().isOnline()) {
-                stopped.accept(error);
+                onStopped.accept(error);
             } else {
                 then.accept(Objects.requireNonNull(result));
             }
@@ -65,7 +65,7 @@ final class CleaningSteps {
     void abort() {
         aborted = true;
         if (!inBackground) {
-            stopped.accept(null);
+            onStopped.accept(null);
         }
     }
 

@@ -14,8 +14,8 @@ public interface CleaningTarget {
     /** The last batch of each producer, by producer id; a copy. */
     Map<Long, LastBatch> lastBatches();
 
-    /** Replaces segments of the log by the finished draft that was made of them. */
-    void replace(List<Segment> row, SegmentDraft draft, TopicConfig.Segments limits) throws IOException;
+    /** Replaces segments of the log with their cleaned copy. */
+    void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits) throws IOException;
 
     /** The cleaning has succeeded: every segment below {@code offset} is clean, and durable. */
     void cleanedUpTo(long offset);

@@ -6,8 +6,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The last offset of every key in a part of a log. A key is represented by 128 bits of its SHA-256: an entry takes 24
- * bytes whatever the key, and no client can find two keys that collide, of which one would delete the other.
+ * The cleaner's offset map: the last offset of every key in a part of a log. A key is represented by 128 bits of its
+ * SHA-256: an entry takes 24 bytes whatever the key, and no client can find a collision, which would let one key delete
+ * another.
  *
  * <p>Bounded by the memory given to the constructor. For one thread at a time.
  */
@@ -31,7 +32,7 @@ final class KeyOffsets {
     private int size;
 
     /**
-     * @param keys an upper bound on their number
+     * @param keys an upper bound on the number of keys
      * @param memoryBytes how much may be allocated; if {@code keys} need more, fewer fit
      * @param loadFactor how full the memory may become, above 0 and at most 1
      */

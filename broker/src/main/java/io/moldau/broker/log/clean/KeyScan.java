@@ -5,7 +5,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.nio.ByteBuffer;
 
 /**
- * The first pass: notes the last offset of each key in the dirty part of a log, as far as the memory suffices.
+ * The first pass: notes the last offset of each key in the dirty part of a log, until the offset map is full.
  *
  * <p>Aborted records are ignored: they do not replace older records of their key.
  */
@@ -17,8 +17,8 @@ final class KeyScan implements BatchVisitor {
     private long endOffset;
 
     /**
-     * @param records stays the caller's
-     * @param transactions the caller adds the aborted ones
+     * @param records still owned by the caller
+     * @param transactions the caller adds the aborted transactions to it
      * @param fromOffset where the dirty part starts, possibly in the middle of a batch
      */
     KeyScan(KeyOffsets keys, BatchFilter records, TransactionOutcomes transactions, long fromOffset) {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * on the partition's loop, it checks how the log has changed. Used once.
  *
  * <p>The log may change meanwhile. Appends are beyond the part that is read. Retention may delete segments: their draft
- * is discarded, and the others are grouped again. A truncation into the part, a clean stop and a deletion {@link
- * #abort} the cleaning: segments that were replaced stay so, but do not count as clean.
+ * is discarded, and the others are grouped again. A truncation into the part, a clean shutdown and a deletion {@link
+ * #abort} the cleaning: segments that were replaced stay replaced, but do not count as clean.
  */
 public final class LogCleaning {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaning.class);
@@ -38,8 +38,8 @@ public final class LogCleaning {
     private final TopicConfig config;
     private final CleanerLimits limits;
     private final CleaningSteps steps;
-    private final SegmentScanner walk;
-    private final CleanableRange part;
+    private final SegmentScanner scanner;
+    private final CleanableRange range;
     private final long nowMs;
     private final Consumer<CleaningResult> done;
     private final long startNs;
@@ -54,7 +54,7 @@ public final class LogCleaning {
 
     private long bytesAfter;
 
-    /** The part of the memory for keys that was used. */
+    /** The utilisation of the offset map, from 0 to 1. */
     private double keyMemoryShare;
 
     /** @param done receives the result on the loop */
@@ -64,7 +64,7 @@ public final class LogCleaning {
             SegmentList segments,
             TopicConfig config,
             CleanerLimits limits,
-            CleanableRange part,
+            CleanableRange range,
             long nowMs,
             Consumer<CleaningResult> done) {
         this.context = context;
@@ -72,26 +72,26 @@ public final class LogCleaning {
         this.segments = segments;
         this.config = config;
         this.limits = limits;
-        this.part = part;
+        this.range = range;
         this.nowMs = nowMs;
         this.done = done;
         this.startNs = limits.clock().nanos();
-        this.steps = new CleaningSteps(context, limits, this::stopped);
+        this.steps = new CleaningSteps(context, limits, this::onStopped);
         int largestBytes = Math.max(limits.bufferBytes(), config.maxMessageBytes());
-        this.walk =
-                new SegmentScanner(context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), this::stopped);
+        this.scanner =
+                new SegmentScanner(context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), this::onStopped);
     }
 
     /** Nothing at or beyond it is read. */
     public long endOffset() {
-        return part.endOffset();
+        return range.endOffset();
     }
 
     public void start() {
-        LOG.debug("{}: cleaning, dirty from {} to {}", context.partition(), part.startOffset(), part.endOffset());
+        LOG.debug("{}: cleaning, dirty from {} to {}", context.partition(), range.startOffset(), range.endOffset());
         steps.run(this::prepare, keys -> {
             var outcomes = new TransactionOutcomes();
-            scan(keys, new KeyScan(keys, records, outcomes, part.startOffset()), outcomes, part.startOffset());
+            scan(keys, new KeyScan(keys, records, outcomes, range.startOffset()), outcomes, range.startOffset());
         });
     }
 
@@ -99,7 +99,7 @@ public final class LogCleaning {
     private KeyOffsets prepare() throws IOException {
         // After a crash, offsets that are missing beyond the stored recovery point count as lost writes.
         context.dir().recoveryPoints().writeIfChanged();
-        return new KeyOffsets(part.endOffset() - part.startOffset(), limits.keyMemoryBytes(), limits.loadFactor());
+        return new KeyOffsets(range.endOffset() - range.startOffset(), limits.keyMemoryBytes(), limits.loadFactor());
     }
 
     /** Runs the first pass, from the segment that holds {@code offset} on. */
@@ -107,8 +107,8 @@ public final class LogCleaning {
         int index = Math.max(0, segments.floor(offset));
         // A segment begins at its first batch, which may be far beyond the end of the segment before.
         Segment segment = offset < segments.get(index).endOffset() ? segments.get(index) : segments.after(index);
-        if (segment == null || offset >= part.endOffset() || segment.baseOffset() >= part.endOffset()) {
-            rewrite(keys, part.endOffset());
+        if (segment == null || offset >= range.endOffset() || segment.baseOffset() >= range.endOffset()) {
+            rewrite(keys, range.endOffset());
             return;
         }
         read(segment, Math.max(offset, segment.baseOffset()), scan, outcomes, () -> 0, complete -> {
@@ -125,17 +125,17 @@ public final class LogCleaning {
     private void read(
             Segment segment,
             long offset,
-            BatchVisitor pass,
+            BatchVisitor visitor,
             TransactionOutcomes outcomes,
             IntSupplier writtenBytes,
             Consumer<Boolean> then) {
         try {
             outcomes.expect(segments.abortedTransactions(segment.baseOffset(), segment.endOffset()));
         } catch (IOException | CorruptSegmentException e) {
-            stopped(e);
+            onStopped(e);
             return;
         }
-        walk.read(segment, offset, pass, writtenBytes, then);
+        scanner.read(segment, offset, visitor, writtenBytes, then);
     }
 
     private void rewrite(KeyOffsets keys, long endOffset) {
@@ -153,7 +153,7 @@ public final class LogCleaning {
                     "{} is clean up to offset {}, was dirty from {} on: {} bytes became {}",
                     context.partition(),
                     endOffset,
-                    part.startOffset(),
+                    range.startOffset(),
                     bytesBefore,
                     bytesAfter);
             log.cleanedUpTo(endOffset);
@@ -236,7 +236,7 @@ public final class LogCleaning {
                 then);
     }
 
-    private void stopped(@Nullable Throwable error) {
+    private void onStopped(@Nullable Throwable error) {
         end(false);
         if (error instanceof CorruptSegmentException e) {
             if (!steps.isAborted()) {
@@ -251,7 +251,7 @@ public final class LogCleaning {
         }
     }
 
-    /** Ends the cleaning once its running step is done. Segments that were replaced stay so. */
+    /** Ends the cleaning once its running step is done. Segments that were replaced stay replaced. */
     public void abort() {
         steps.abort();
     }
@@ -261,7 +261,7 @@ public final class LogCleaning {
             return;
         }
         steps.end();
-        walk.close();
+        scanner.close();
         records.close();
         log.ended();
         CleaningResult result = cleaned ? result() : CleaningResult.NONE;
@@ -275,14 +275,14 @@ public final class LogCleaning {
 
     private CleaningResult result() {
         long tookMs = (limits.clock().nanos() - startNs) / NANOS_PER_MS;
-        return new CleaningResult(1, bytesBefore, bytesAfter, tookMs, keyMemoryShare, part.overdueMs());
+        return new CleaningResult(1, bytesBefore, bytesAfter, tookMs, keyMemoryShare, range.overdueMs());
     }
 
-    /** Deletes a draft. If the disk refuses even that, the next start deletes it. */
-    private void discard(SegmentDraft unwanted, Runnable then) {
+    /** Deletes a draft. If that fails, the next startup deletes it. */
+    private void discard(SegmentDraft obsoleteDraft, Runnable then) {
         context.attempt(
                 () -> {
-                    unwanted.discard();
+                    obsoleteDraft.discard();
                     return true;
                 },
                 (discarded, error) -> {

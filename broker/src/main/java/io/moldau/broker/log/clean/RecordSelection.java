@@ -26,7 +26,7 @@ final class RecordSelection {
 
     /**
      * @param keys of the dirty part, up to {@code endOffset}
-     * @param records stays the caller's
+     * @param records still owned by the caller
      * @param lastBatches of each producer: they are kept even without records, as a restart reads the producer's epoch
      *     and last sequence number from them
      * @param deleteRetentionMs how long tombstones stay

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 final class SegmentBatches implements AutoCloseable {
     private final String name;
     private final LogSlice slice;
-    private final ReadBuffer memory;
+    private final ReadBuffer readBuffer;
 
     /** The position of the next batch in the slice. */
     private int position;
@@ -27,12 +27,12 @@ final class SegmentBatches implements AutoCloseable {
     /**
      * @param name of the file, for messages
      * @param slice belongs to this object from now on
-     * @param memory must not be used elsewhere meanwhile
+     * @param readBuffer must not be used elsewhere meanwhile
      */
-    SegmentBatches(String name, LogSlice slice, ReadBuffer memory) {
+    SegmentBatches(String name, LogSlice slice, ReadBuffer readBuffer) {
         this.name = name;
         this.slice = slice;
-        this.memory = memory;
+        this.readBuffer = readBuffer;
     }
 
     /** Whether every batch was passed on, or the pass has ended. */
@@ -40,7 +40,7 @@ final class SegmentBatches implements AutoCloseable {
         return ended || position == slice.sizeInBytes();
     }
 
-    /** Whether the pass took every batch, once this {@link #isDone}. */
+    /** Whether the visitor accepted every batch, once this {@link #isDone}. */
     boolean isComplete() {
         return !ended;
     }
@@ -52,7 +52,7 @@ final class SegmentBatches implements AutoCloseable {
      * @return the bytes of the batches that were passed on
      * @throws CorruptSegmentException if a batch is damaged, or holds records that cannot be read
      */
-    int step(BatchVisitor pass, int maxBytes) throws IOException {
+    int step(BatchVisitor visitor, int maxBytes) throws IOException {
         int from = position;
         while (!isDone() && position - from < maxBytes) {
             ByteBuffer bytes = fill();
@@ -61,7 +61,7 @@ final class SegmentBatches implements AutoCloseable {
             try {
                 while (!ended && start + batches.nextPosition() - from < maxBytes && batches.next()) {
                     check(batches.batch());
-                    ended = !pass.take(batches.batch());
+                    ended = !visitor.take(batches.batch());
                     lastOffset = batches.batch().lastOffset();
                     position = start + batches.nextPosition();
                 }
@@ -76,7 +76,7 @@ final class SegmentBatches implements AutoCloseable {
     }
 
     private ByteBuffer fill() throws IOException {
-        ByteBuffer bytes = memory.cleared();
+        ByteBuffer bytes = readBuffer.cleared();
         bytes.limit(Math.min(bytes.capacity(), slice.sizeInBytes() - position));
         int wanted = bytes.remaining();
         if (slice.read(position, bytes) < wanted) {
@@ -96,8 +96,8 @@ final class SegmentBatches implements AutoCloseable {
     }
 
     /**
-     * Enlarges the buffer for the next batch. A large batch has to prove its size by its checksum before anything is
-     * allocated.
+     * Enlarges the buffer for the next batch. Verifies the checksum of a large batch first, so that a corrupt length
+     * cannot cause a huge allocation.
      */
     private void makeRoom(ByteBuffer bytes) throws IOException {
         if (bytes.remaining() < RecordBatch.HEADER_SIZE) {
@@ -108,10 +108,10 @@ final class SegmentBatches implements AutoCloseable {
         if (size > slice.sizeInBytes() - position) {
             throw damage("a batch reaches beyond the end of the file");
         }
-        if (size > memory.trustedBytes() && checksum(bytes, (int) size) != header.crc()) {
+        if (size > readBuffer.trustedBytes() && checksum(bytes, (int) size) != header.crc()) {
             throw damage("the checksum does not match");
         }
-        memory.grow((int) size);
+        readBuffer.grow((int) size);
     }
 
     private long checksum(ByteBuffer header, int size) throws IOException {

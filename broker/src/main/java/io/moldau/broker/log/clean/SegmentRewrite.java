@@ -21,8 +21,8 @@ final class SegmentRewrite implements BatchVisitor {
     private @Nullable ByteBuffer lastDropped;
 
     /**
-     * @param transactions the caller adds the aborted ones
-     * @param draft stays the caller's
+     * @param transactions the caller adds the aborted transactions to it
+     * @param draft still owned by the caller
      */
     SegmentRewrite(RecordSelection selection, TransactionOutcomes transactions, SegmentDraft draft) {
         this.selection = selection;

@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 /** Passes the batches of segments to a {@link BatchVisitor}, in steps of bounded size. Owned by the cleaning. */
 final class SegmentScanner {
 
-    /** The bytes that a step reads: some ten milliseconds of a background thread. */
+    /** The bytes that a step reads: about ten milliseconds of a background thread. */
     private static final int STEP_BYTES = 1 << 20;
 
     private final LogContext context;
     private final CleaningSteps steps;
     private final ReadBuffer buffer;
-    private final Consumer<Throwable> failed;
+    private final Consumer<Throwable> onFailure;
     private final BatchCursor cursor = new BatchCursor(RecordBatch.HEADER_SIZE);
 
     /** The batches of the segment that is being read. */
-    private @Nullable SegmentBatches reading;
+    private @Nullable SegmentBatches currentBatches;
 
-    /** @param failed receives the error, on the loop, if a segment cannot be opened or its first batch is damaged */
-    SegmentScanner(LogContext context, CleaningSteps steps, ReadBuffer buffer, Consumer<Throwable> failed) {
+    /** @param onFailure receives the error, on the loop, if a segment cannot be opened or its first batch is damaged */
+    SegmentScanner(LogContext context, CleaningSteps steps, ReadBuffer buffer, Consumer<Throwable> onFailure) {
         this.context = context;
         this.steps = steps;
         this.buffer = buffer;
-        this.failed = failed;
+        this.onFailure = onFailure;
     }
 
     /**
@@ -40,7 +40,7 @@ final class SegmentScanner {
      * @param writtenBytes how much the pass has written so far: the throttle limits reads and writes together
      * @param then receives whether the pass took every batch
      */
-    void read(Segment segment, long offset, BatchVisitor pass, IntSupplier writtenBytes, Consumer<Boolean> then) {
+    void read(Segment segment, long offset, BatchVisitor visitor, IntSupplier writtenBytes, Consumer<Boolean> then) {
         try {
             if (segment.sizeInBytes() == 0 || !segment.seek(cursor, offset)) {
                 then.accept(true);
@@ -48,10 +48,10 @@ final class SegmentScanner {
             }
             LogSlice slice = segment.slice(cursor, Integer.MAX_VALUE, segment.sizeInBytes(), false);
             SegmentBatches batches = new SegmentBatches(segment.logPath(), slice, buffer);
-            reading = batches;
-            step(segment, batches, pass, writtenBytes, then);
+            currentBatches = batches;
+            step(segment, batches, visitor, writtenBytes, then);
         } catch (IOException | CorruptSegmentException e) {
-            failed.accept(e);
+            onFailure.accept(e);
         } finally {
             cursor.stop();
         }
@@ -60,27 +60,27 @@ final class SegmentScanner {
     private void step(
             Segment segment,
             SegmentBatches batches,
-            BatchVisitor pass,
+            BatchVisitor visitor,
             IntSupplier writtenBytes,
             Consumer<Boolean> then) {
         steps.run(
                 () -> {
                     int before = writtenBytes.getAsInt();
-                    long read = batches.step(pass, STEP_BYTES);
+                    long read = batches.step(visitor, STEP_BYTES);
                     return read + writtenBytes.getAsInt() - before;
                 },
-                moved -> steps.pause(moved, () -> {
+                ioBytes -> steps.pause(ioBytes, () -> {
                     if (batches.isDone()) {
                         close();
                         closeIdle(segment);
                         then.accept(batches.isComplete());
                     } else {
-                        step(segment, batches, pass, writtenBytes, then);
+                        step(segment, batches, visitor, writtenBytes, then);
                     }
                 }));
     }
 
-    /** A log may have thousands of segments: only those that others read stay open. */
+    /** A log may have thousands of segments: only the ones with other readers stay open. */
     private void closeIdle(Segment segment) {
         try {
             segment.closeIdle();
@@ -91,9 +91,9 @@ final class SegmentScanner {
 
     /** Closes the segment that is being read. */
     void close() {
-        if (reading != null) {
-            reading.close();
-            reading = null;
+        if (currentBatches != null) {
+            currentBatches.close();
+            currentBatches = null;
         }
     }
 }

@@ -21,7 +21,7 @@ final class TransactionOutcomes {
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 
     /** By producer id, the aborted transactions that have begun and whose marker has not been read yet. */
-    private final Map<Long, AbortedTransaction> aborting = new HashMap<>();
+    private final Map<Long, AbortedTransaction> abortedByProducer = new HashMap<>();
 
     /** The producers whose current transaction still has a batch in the log. */
     private final Set<Long> withBatches = new HashSet<>();
@@ -38,7 +38,7 @@ final class TransactionOutcomes {
     TransactionOutcomes copy() {
         var copy = new TransactionOutcomes();
         copy.upcoming.addAll(upcoming);
-        copy.aborting.putAll(aborting);
+        copy.abortedByProducer.putAll(abortedByProducer);
         copy.withBatches.addAll(withBatches);
         return copy;
     }
@@ -55,7 +55,7 @@ final class TransactionOutcomes {
         }
         beginUpTo(batch.lastOffset());
         withBatches.add(batch.producerId());
-        AbortedTransaction open = aborting.get(batch.producerId());
+        AbortedTransaction open = abortedByProducer.get(batch.producerId());
         // Retention may have deleted the marker: the batches after its offset are of a later transaction.
         return open != null && batch.lastOffset() < open.lastOffset();
     }
@@ -69,14 +69,17 @@ final class TransactionOutcomes {
         }
         boolean isGone = !withBatches.remove(batch.producerId());
         AbortedTransaction aborted =
-                marker.type() == ControlRecord.Type.ABORT ? aborting.remove(batch.producerId()) : null;
+                marker.type() == ControlRecord.Type.ABORT ? abortedByProducer.remove(batch.producerId()) : null;
         return new End(isGone, isGone ? null : aborted);
     }
 
     private void beginUpTo(long offset) {
         while (!upcoming.isEmpty() && upcoming.element().firstOffset() <= offset) {
-            AbortedTransaction begun = upcoming.remove();
-            aborting.merge(begun.producerId(), begun, (old, next) -> next.lastOffset() > old.lastOffset() ? next : old);
+            AbortedTransaction transaction = upcoming.remove();
+            abortedByProducer.merge(
+                    transaction.producerId(),
+                    transaction,
+                    (old, next) -> next.lastOffset() > old.lastOffset() ? next : old);
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
  * Compaction of one log. A {@code LogCleaning} runs on the partition's loop and does its work in steps in the
  * background: the first pass notes the last offset of each key, the second writes segments without the records that
- * this makes superfluous. The new segments are drafts beside the log, which replaces its own by them through the {@code
+ * this makes superfluous. The new segments are drafts beside the log, which swaps them in through the {@code
  * CleaningTarget}.
  */
 @NullMarked

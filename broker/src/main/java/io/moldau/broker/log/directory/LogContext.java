@@ -106,7 +106,7 @@ public final class LogContext {
         });
     }
 
-    /** Deletes files after a delay. If the broker stops before, the next start deletes them. */
+    /** Deletes files after a delay. If the broker stops before, the next startup deletes them. */
     public void deleteLater(List<String> paths, long delayMs) {
         if (!paths.isEmpty()) {
             loop.schedule(delayMs, () -> inBackground("deleting files of", () -> delete(paths), deleted -> {}));
@@ -132,7 +132,7 @@ public final class LogContext {
         }
     }
 
-    /** The same, and the log directory must be online. */
+    /** Like {@link #requireOpen}, but also requires the log directory to be online. */
     public void requireWritable() {
         requireOpen();
         dir.requireOnline();

@@ -24,7 +24,7 @@ public final class LogDir {
     private static final Logger LOG = LoggerFactory.getLogger(LogDir.class);
 
     /**
-     * A file of our own; Kafka ignores names that it does not know. Earlier versions did not index the aborted
+     * A Moldau-specific file; Kafka ignores names that it does not know. Earlier versions did not index the aborted
      * transactions that they copied as followers, and left {@link ShutdownMarker#BOOT_NAME} without this file.
      */
     public static final String TRANSACTIONS_NAME = ".moldau_transactions";
@@ -51,7 +51,7 @@ public final class LogDir {
     /**
      * Reads the directory's checkpoints.
      *
-     * @param onFailure receives the first failure, on the thread that met it
+     * @param onFailure receives the first failure, on the thread that hit it
      */
     public LogDir(Disk disk, Consumer<LogDirFailure> onFailure) throws IOException {
         this.disk = disk;
@@ -164,8 +164,9 @@ public final class LogDir {
     }
 
     /**
-     * Notes on disk that records may be missing which the controller counts as replicated here. Every start reports it
-     * until {@link #clearLostWrites}. Call it before the last trace of such records is removed. Blocks: not for loops.
+     * Records on disk that this directory may have lost records that the controller considers replicated. Every restart
+     * reports it until {@link #clearLostWrites}. Call it before the last trace of such records is removed. Blocks;
+     * never call it on a loop.
      */
     public void markLostWrites() throws IOException {
         ShutdownMarker.markLostWrites(disk);
@@ -179,7 +180,7 @@ public final class LogDir {
 
     /**
      * The controller has taken this broker out of the in-sync replicas. From here on the page cache of this boot can be
-     * trusted again, unless the disk has failed. Blocks: not for loops.
+     * trusted again, unless the disk has failed. Blocks; never call it on a loop.
      */
     public void clearLostWrites(String bootId) {
         if (!lostWrites || !isOnline()) {
@@ -188,8 +189,8 @@ public final class LogDir {
         try {
             ShutdownMarker.writeBootId(disk, bootId);
             lostWrites = false;
-            LogDirFailure meanwhile = failure.get();
-            if (meanwhile != null && meanwhile.mayHaveLostWrites()) {
+            LogDirFailure concurrentFailure = failure.get();
+            if (concurrentFailure != null && concurrentFailure.mayHaveLostWrites()) {
                 markLostWrites();
             }
         } catch (IOException e) {
@@ -209,7 +210,7 @@ public final class LogDir {
      * Takes the directory offline.
      *
      * @param operation what failed, in words
-     * @return the answer to the request that met the failure
+     * @return the error for the request that hit the failure
      */
     public ApiException fail(String operation, IOException cause) {
         var offline = new LogDirFailure(name(), operation, cause);
@@ -220,7 +221,7 @@ public final class LogDir {
         return storageError(offline);
     }
 
-    /** Writes the checkpoints that changed. Blocks: not for loops. */
+    /** Writes the checkpoints that changed. Blocks; never call it on a loop. */
     public void writeCheckpoints() {
         if (!isOnline()) {
             return;
@@ -234,7 +235,7 @@ public final class LogDir {
 
     /**
      * Writes the checkpoints that a truncation lowers. Until they are on disk, a restart after a crash would trust
-     * records that were appended in place of the truncated ones. Blocks: not for loops.
+     * records that were appended in place of the truncated ones. Blocks; never call it on a loop.
      */
     public void writeLowered() throws IOException {
         recoveryPoints.writeIfChanged();

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What all logs of a broker share.
+ * The services that all logs of a broker share.
  *
  * @param random for the jitter of segment ages; several loops use it, one after another, so it must be safe for that
  * @param maxProducers how many idempotent producers a partition remembers

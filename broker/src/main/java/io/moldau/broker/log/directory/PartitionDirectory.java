@@ -46,12 +46,12 @@ public final class PartitionDirectory {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "._-".indexOf(c) >= 0;
     }
 
-    /** Whether this is the name of a partition directory that waits for its deletion. */
+    /** Whether this is the name of a partition directory that is marked for deletion. */
     public static boolean isDeleted(String name) {
         return DELETED.matcher(name).matches();
     }
 
-    /** The name of a directory that waits for its deletion: unique, and never that of a partition in use. */
+    /** The name of a directory that is marked for deletion: unique, and never that of a partition in use. */
     public static String deletedName(TopicPartition partition, RandomGenerator random) {
         String end = ".%016x%016x%s".formatted(random.nextLong(), random.nextLong(), DELETED_SUFFIX);
         String start = nameOf(partition);

@@ -8,8 +8,8 @@ import java.util.List;
  * One log directory. Paths are relative to it, use {@code /}, and never leave it; the empty path is the directory
  * itself.
  *
- * <p>Durable are the bytes of a file that were written before its last {@link DiskFile#force()}, and the names that
- * were created, renamed or deleted before the last {@link #syncDirectory} of their directory.
+ * <p>A write is durable after the next {@link DiskFile#force()} of its file. A creation, rename or deletion is durable
+ * after the next {@link #syncDirectory} of its directory.
  *
  * <p>A write without enough space throws {@link DiskFullException}, an access to a missing file {@link
  * FileNotFoundException}, a failed sync {@link WritesLostException}, and every other failure another {@link
@@ -19,7 +19,7 @@ public interface Disk {
 
     /** How a file is opened. */
     enum Access {
-        /** The file must be there. */
+        /** The file must exist. */
         READ,
         /** The file is created if it is missing, and may be read as well. */
         WRITE
@@ -31,7 +31,7 @@ public interface Disk {
     /** Opens a file. The caller closes it. */
     DiskFile open(String path, Access access) throws IOException;
 
-    /** Opens a table for reading. The caller closes it. The file must be there. */
+    /** Opens a table for reading. The caller closes it. The file must exist. */
     Table openTable(String path) throws IOException;
 
     /**
@@ -65,7 +65,7 @@ public interface Disk {
     /** Deletes a file or an empty directory, if it exists. */
     void delete(String path) throws IOException;
 
-    /** Makes the names in a directory durable. Blocks: not for loops. */
+    /** Makes the names in a directory durable. Blocks; never call it on a loop. */
     void syncDirectory(String directory) throws IOException;
 
     /** Bytes that may still be written. */

@@ -28,13 +28,13 @@ public interface DiskFile extends Closeable {
     void write(ByteBuffer from, long position) throws IOException;
 
     /**
-     * Makes the bytes written so far durable. Blocks: not for loops.
+     * Makes the bytes written so far durable. Blocks; never call it on a loop.
      *
      * @throws WritesLostException if it fails: which bytes are on disk is unknown then
      */
     void force() throws IOException;
 
-    /** Cuts the file; does nothing if it is not longer than {@code sizeBytes}. */
+    /** Truncates the file; does nothing if it is not longer than {@code sizeBytes}. */
     void truncate(long sizeBytes) throws IOException;
 
     /**

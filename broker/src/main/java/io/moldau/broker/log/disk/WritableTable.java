@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * A table that is open for writing, usually mapped. A store into a mapped page kills the process if the volume has no
- * room for that page. So the caller reserves room first, where a full volume is an exception.
+ * room for that page. So the caller reserves room first, which throws an exception if the volume is full.
  */
 public interface WritableTable extends Table {
 

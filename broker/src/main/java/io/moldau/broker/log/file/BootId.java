@@ -13,8 +13,8 @@ public final class BootId {
     /**
      * The running kernel's boot id.
      *
-     * @param fallback used where the kernel has no such file. It has to be unique, so that a crash of the machine never
-     *     looks like a kill of the process
+     * @param fallback used where the kernel has no such file. It has to be unique, so that a machine crash never
+     *     looks like a process kill
      */
     public static String read(String fallback) {
         try {

@@ -94,8 +94,8 @@ abstract class IndexFile {
     }
 
     /**
-     * Reserves room for {@code count} more entries, or all that fit: a full disk is an exception here, and a crash
-     * later.
+     * Reserves room for {@code count} more entries, or all that fit: a full disk throws here, whereas a write to the
+     * mapping would crash the process.
      */
     public final void reserve(int count) throws IOException {
         if (writable == null) {
@@ -154,19 +154,19 @@ abstract class IndexFile {
         keep(0);
     }
 
-    /** Cuts the file to its entries; it is read only from here on. */
+    /** Truncates the file to its entries; it is read only from here on. */
     public final void seal() throws IOException {
         sealed = true;
         trim();
     }
 
-    /** Takes entries again: the segment has become the last one. */
+    /** Makes the index writable again: the segment has become the last one. */
     public final void unseal() throws IOException {
         close();
         sealed = false;
     }
 
-    /** Cuts the file to its entries and closes it. */
+    /** Truncates the file to its entries and closes it. */
     public final void trim() throws IOException {
         long sizeBytes = (long) entries * entryBytes;
         if (writable != null) {

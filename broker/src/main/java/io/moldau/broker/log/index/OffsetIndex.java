@@ -49,9 +49,7 @@ public final class OffsetIndex extends IndexFile {
         return entry < 0 ? 0 : position(entry);
     }
 
-    /**
-     * The exclusive end of the first indexed batch that starts at or after {@code position}, or the largest number.
-     */
+    /** The exclusive end of the first indexed batch that starts at or after {@code position}, or {@code MAX_VALUE}. */
     public long offsetBoundAt(long position) throws IOException {
         int low = 0;
         int high = entries();

@@ -60,13 +60,13 @@ public final class TimeIndex extends IndexFile {
         return last < 0 ? baseOffset : offset(last);
     }
 
-    /** The offset of the last entry that is not younger than {@code timestamp}; the base offset if there is none. */
+    /** The offset of the last entry whose timestamp is at most {@code timestamp}; the base offset if there is none. */
     public long floorOffset(long timestamp) throws IOException {
         int entry = floor(timestamp);
         return entry < 0 ? baseOffset : offset(entry);
     }
 
-    /** The timestamp of that entry, or -1. */
+    /** The timestamp of the entry that {@link #floorOffset} finds, or -1. */
     public long floorTimestamp(long timestamp) throws IOException {
         int entry = floor(timestamp);
         return entry < 0 ? -1 : timestamp(entry);

@@ -13,8 +13,8 @@ final class ProducerEntry {
     static final int WINDOW = 5;
     static final long NO_OFFSET = -1;
 
-    /** Half of all sequence numbers: one that is further back could as well be ahead. */
-    private static final long MAX_GAPLESS = 1L << 30;
+    /** Half of all sequence numbers: they wrap around, so a larger distance is ambiguous. */
+    private static final long MAX_CONTIGUOUS_SEQUENCES = 1L << 30;
 
     private final long producerId;
     private short epoch = RecordBatch.NO_PRODUCER_EPOCH;
@@ -36,7 +36,7 @@ final class ProducerEntry {
      * How many sequence numbers, up to the newest, are in the log without a gap. The count starts with the first batch
      * of this entry: a partition accepts any sequence number from a producer that it does not know.
      */
-    private long gapless;
+    private long contiguousSequences;
 
     private int next;
     private final int[] lastSequences = new int[WINDOW];
@@ -143,7 +143,7 @@ final class ProducerEntry {
      */
     boolean isBeforeWindow(int baseSequence, int lastSequence) {
         return count == WINDOW
-                && Sequences.minus(lastSequence(), baseSequence) < gapless
+                && Sequences.minus(lastSequence(), baseSequence) < contiguousSequences
                 && Sequences.minus(lastSequence(), lastSequence) > Sequences.minus(lastSequence(), oldestSequence());
     }
 
@@ -161,7 +161,7 @@ final class ProducerEntry {
     void add(short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
         useEpoch(batchEpoch);
         boolean follows = count > 0 && Sequences.minus(lastSequence, offsetDelta) == Sequences.plus(lastSequence(), 1);
-        gapless = Math.min(MAX_GAPLESS, (follows ? gapless : 0) + offsetDelta + 1);
+        contiguousSequences = Math.min(MAX_CONTIGUOUS_SEQUENCES, (follows ? contiguousSequences : 0) + offsetDelta + 1);
         lastSequences[next] = lastSequence;
         lastOffsets[next] = lastOffset;
         offsetDeltas[next] = offsetDelta;
@@ -198,7 +198,7 @@ final class ProducerEntry {
         active = true;
     }
 
-    /** Sets what a snapshot says besides the last batch. */
+    /** Restores the snapshot fields that do not describe a batch. */
     void restore(short newEpoch, long timestamp, int newCoordinatorEpoch, long newTxnFirstOffset) {
         epoch = newEpoch;
         lastTimestamp = timestamp;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The idempotent producers of one partition, and their transactions. Owned by the partition's log.
  *
- * <p>Bounded: beyond {@code maxProducers}, the producer that was silent for longest is forgotten. That is safe, as the
+ * <p>Bounded: beyond {@code maxProducers}, the producer that has been idle longest is evicted. That is safe, as the
  * partition accepts any sequence number from a producer that it does not know. A producer in a transaction stays:
  * readers need the transaction's first offset.
  */
@@ -118,9 +118,9 @@ public final class ProducerStates {
     }
 
     /**
-     * Applies a batch that is in the log: appended by the leader or a follower, or read at a start.
+     * Applies a batch that is in the log: appended by the leader or a follower, or read at startup.
      *
-     * @param batch a control batch must be whole in its buffer; of others the header suffices
+     * @param batch a control batch must be whole in its buffer; for other batches the header suffices
      * @return the transaction that the batch aborts, or null
      */
     public @Nullable AbortedTransaction appended(RecordBatch batch) {
@@ -129,7 +129,7 @@ public final class ProducerStates {
         }
         if (batch.isControl()) {
             ControlRecord marker = ControlRecord.of(batch);
-            return marker == null ? null : ended(entryOf(batch.producerId()), batch, marker);
+            return marker == null ? null : completeTransaction(entryOf(batch.producerId()), batch, marker);
         }
         ProducerEntry entry = entryOf(batch.producerId());
         entry.add(
@@ -145,7 +145,8 @@ public final class ProducerStates {
         return null;
     }
 
-    private @Nullable AbortedTransaction ended(ProducerEntry entry, RecordBatch batch, ControlRecord marker) {
+    private @Nullable AbortedTransaction completeTransaction(
+            ProducerEntry entry, RecordBatch batch, ControlRecord marker) {
         long firstOffset = entry.txnFirstOffset();
         entry.closeTransaction(batch.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestamp());
         if (firstOffset == ProducerEntry.NO_OFFSET) {
@@ -181,7 +182,7 @@ public final class ProducerStates {
      * The first offset of a transaction that is undecided, or whose marker is not below the high watermark and may be
      * lost.
      *
-     * @return the largest number if there is none
+     * @return {@code MAX_VALUE} if there is none
      */
     public long firstUnstableOffset(long highWatermark) {
         return transactions.firstUnstableOffset(highWatermark);
@@ -215,8 +216,8 @@ public final class ProducerStates {
 
     /**
      * Forgets the producers that were idle for this long and have no open transaction. The arrival of their batches
-     * counts, not the timestamps of their records. Call it periodically: silence begins with the first call after the
-     * last batch.
+     * counts, not the timestamps of their records. Call it periodically: the idle time starts with the first call after
+     * the last batch.
      *
      * @param nowMs on the monotonic clock
      */

@@ -39,7 +39,7 @@ final class IndexCheck implements Closeable {
         readPosition();
     }
 
-    /** The position in the next entry of the offset index; the largest number if there is none. */
+    /** The position in the next entry of the offset index; {@code MAX_VALUE} if there is none. */
     private void readPosition() throws IOException {
         int before = nextPosition;
         nextPosition = nextOffsetEntry < offsets.entries() ? offsets.position(nextOffsetEntry) : Integer.MAX_VALUE;
@@ -66,7 +66,7 @@ final class IndexCheck implements Closeable {
         maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
     }
 
-    /** Checks the entries of the time index for the offsets below one. */
+    /** Checks the entries of the time index below {@code offset}. */
     private void checkTimes(long offset) throws IOException {
         while (timesDefect == null && nextTimeEntry < times.entries() && times.offset(nextTimeEntry) < offset) {
             long timestamp = times.timestamp(nextTimeEntry);

@@ -39,7 +39,7 @@ public final class PartitionCheck {
     private final LogDir dir;
     private final boolean clean;
     private final SegmentRecovery recovery = new SegmentRecovery();
-    private final List<Damage> found = new ArrayList<>();
+    private final List<Damage> findings = new ArrayList<>();
     private long bytes;
 
     /** @param lastShutdown how the last run on the directory ended; {@link LastShutdown#KILLED} while a broker runs */
@@ -55,7 +55,7 @@ public final class PartitionCheck {
 
     /** What is wrong with the files of a partition, in the order of their offsets. */
     public List<Damage> check(TopicPartition partition) throws IOException {
-        found.clear();
+        findings.clear();
         String directory = PartitionDirectory.nameOf(partition);
         List<String> names = dir.disk().list(directory);
         checkSegments(partition, directory, offsets(names, SegmentFiles.LOG));
@@ -74,7 +74,7 @@ public final class PartitionCheck {
                 directory + "/" + PartitionMetadataFile.NAME,
                 "a broker takes the topic id from the controller and writes the file anew",
                 () -> PartitionMetadataFile.read(dir.disk(), directory));
-        return List.copyOf(found);
+        return List.copyOf(findings);
     }
 
     private static NavigableSet<Long> offsets(List<String> names, String suffix) {
@@ -93,7 +93,7 @@ public final class PartitionCheck {
             read.run();
         } catch (MalformedFileException | CorruptSnapshotException e) {
             String reason = String.valueOf(e.getMessage());
-            found.add(new Damage(
+            findings.add(new Damage(
                     path, 0, reason.startsWith(path) ? reason.substring(path.length() + 2) : reason, consequence));
         }
     }
@@ -112,11 +112,13 @@ public final class PartitionCheck {
                 bytes += end.position();
                 if (end.defect() != null) {
                     int laterSegments = bases.tailSet(base, false).size();
-                    found.add(new Damage(
+                    findings.add(new Damage(
                             segment.logPath(),
                             end.position(),
                             end.defect() + " (offset " + end.offset() + ")",
-                            isRead ? cut(segment.sizeInBytes() - end.position(), laterSegments) : kept(end.offset())));
+                            isRead
+                                    ? truncationAdvice(segment.sizeInBytes() - end.position(), laterSegments)
+                                    : repairAdvice(end.offset())));
                 } else if (end.position() > 0) {
                     indexes.end(end.offset());
                     String consequence = isRead || !segment.indexesPlausible() ? REBUILT : MISLEADING;
@@ -128,7 +130,7 @@ public final class PartitionCheck {
                     addIndex(directory, base, SegmentFiles.TXN_INDEX, "an entry is no aborted transaction", REBUILT);
                 }
             } catch (OldFormatException e) {
-                found.add(new Damage(segment.logPath(), e.position(), e.reason(), NOT_SERVED));
+                findings.add(new Damage(segment.logPath(), e.position(), e.reason(), NOT_SERVED));
             } finally {
                 recovery.cursor().stop();
                 segment.abandon();
@@ -138,7 +140,7 @@ public final class PartitionCheck {
 
     private void addIndex(String directory, long base, String suffix, @Nullable String defect, String consequence) {
         if (defect != null) {
-            found.add(new Damage(SegmentFiles.path(directory, base, suffix), 0, defect, consequence));
+            findings.add(new Damage(SegmentFiles.path(directory, base, suffix), 0, defect, consequence));
         }
     }
 
@@ -180,13 +182,13 @@ public final class PartitionCheck {
         return new End(cursor.nextPosition(), offset, cursor.hasRest() && !unfinished ? SegmentRecovery.CUT_OFF : null);
     }
 
-    private static String cut(long lostBytes, int laterSegments) {
+    private static String truncationAdvice(long lostBytes, int laterSegments) {
         return "a broker cuts the log here at its next start, by " + lostBytes + " bytes"
                 + (laterSegments == 0 ? "" : " and " + laterSegments + " later segments")
                 + ", and copies what is missing from the leader; without another replica it is lost";
     }
 
-    private static String kept(long offset) {
+    private static String repairAdvice(long offset) {
         return "a broker does not read this at its start. A consumer that reads from offset " + offset
                 + " gets an error, or bytes whose checksum is wrong. If another replica is in sync: stop the broker,"
                 + " delete the partition's directory, start the broker, and it copies the partition again";

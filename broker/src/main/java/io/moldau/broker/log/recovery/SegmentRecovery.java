@@ -66,11 +66,12 @@ public final class SegmentRecovery {
         if (reason == null) {
             return null;
         }
-        int kept = segment.sizeInBytes();
-        segment.start(cursor, kept, fileBytes);
+        int validBytes = segment.sizeInBytes();
+        segment.start(cursor, validBytes, fileBytes);
         cursor.refuseOldFormat();
         boolean torn = reason.equals(CUT_OFF) && cursor.isRestTorn(checksum);
-        return new CorruptTail(segment.logPath(), kept, fileBytes - kept, segment.endOffset(), reason, torn);
+        return new CorruptTail(
+                segment.logPath(), validBytes, fileBytes - validBytes, segment.endOffset(), reason, torn);
     }
 
     /**
@@ -104,7 +105,8 @@ public final class SegmentRecovery {
     }
 
     /**
-     * Whether the bytes after the cursor's last batch are the beginning of one, as a kill leaves them during a write.
+     * Whether the bytes after the cursor's last batch are the beginning of one, left by a process that was killed
+     * during a write.
      */
     boolean isRestTorn() throws IOException {
         return cursor.hasRest() && cursor.isRestTorn(checksum);
@@ -114,13 +116,13 @@ public final class SegmentRecovery {
      * Whether a restart has to read this segment as a whole: its end may not be on disk.
      *
      * @param last whether it is the last one of its log
-     * @param clean whether the last run ended with a clean stop
+     * @param clean whether the last run ended with a clean shutdown
      */
     public boolean isUnsafe(Segment segment, boolean last, boolean clean, long recoveryPoint) throws IOException {
         if (!last) {
             return !clean && segment.endOffset() > recoveryPoint;
         }
-        // A clean stop flushes to the very end.
+        // A clean shutdown flushes to the very end.
         return !clean || !findEnd(segment) || segment.endOffset() != recoveryPoint;
     }
 
@@ -150,13 +152,13 @@ public final class SegmentRecovery {
     /**
      * What is wrong with the cursor's batch, or null.
      *
-     * @param reached the offset after the batch before it
+     * @param expectedOffset the offset after the batch before it
      * @param endOffset where the next segment begins
      */
     @Nullable
-    String defect(Segment segment, long reached, long endOffset) throws IOException {
+    String defect(Segment segment, long expectedOffset, long endOffset) throws IOException {
         RecordBatch batch = cursor.batch();
-        if (batch.baseOffset() < reached) {
+        if (batch.baseOffset() < expectedOffset) {
             return OFFSET_USED_BEFORE;
         }
         if (segment.isBeyondIndex(batch.lastOffset())) {

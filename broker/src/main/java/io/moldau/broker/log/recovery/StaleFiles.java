@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clears a partition directory of the files that an interrupted run left. Files that wait for their deletion or are
+ * Clears a partition directory of the files that an interrupted run left. Files that are marked for deletion or are
  * incomplete are deleted; segments that the cleaner had completed replace the old ones.
  */
 public final class StaleFiles {
@@ -139,7 +139,7 @@ public final class StaleFiles {
         names.remove(name);
     }
 
-    /** The offset in a name with this suffix, or the largest number if it has none. */
+    /** The offset in a name with this suffix, or {@code MAX_VALUE} if it has none. */
     private static long baseOffset(String name, String end) {
         String rest = name.substring(0, name.length() - end.length());
         for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {

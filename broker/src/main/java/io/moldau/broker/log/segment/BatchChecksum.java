@@ -39,8 +39,8 @@ public final class BatchChecksum {
     }
 
     /**
-     * The CRC-32C of the batch if it ends at this position, which is not before that of the last call: however many
-     * ends are tried, each byte is read once.
+     * The CRC-32C of the batch if it ends at this position, which must not decrease between calls, so that each byte is
+     * read once.
      */
     long upTo(DiskFile file, long endPosition) throws IOException {
         ByteBuffer buffer = buffer();

@@ -38,7 +38,7 @@ public final class BatchCursor {
         this.windowBytes = Math.max(windowBytes, RecordBatch.HEADER_SIZE);
     }
 
-    /** Starts a walk over the bytes from {@code position} up to {@code endPosition}. The file stays its owner's. */
+    /** Starts a walk over the bytes from {@code position} up to {@code endPosition}. The caller still owns the file. */
     public void start(DiskFile file, long position, long endPosition) {
         this.file = file;
         this.position = position;
@@ -131,8 +131,8 @@ public final class BatchCursor {
     }
 
     /**
-     * Whether the bytes left are the beginning of one batch, as a kill leaves them during a write. A whole batch with a
-     * damaged length looks the same, but its checksum is valid up to the next batch or the end.
+     * Whether the bytes left are the beginning of one batch, left by a process that was killed during a write. A whole
+     * batch with a damaged length looks the same, but its checksum is valid up to the next batch or the end.
      */
     public boolean isRestTorn(BatchChecksum checksum) throws IOException {
         long start = nextPosition;

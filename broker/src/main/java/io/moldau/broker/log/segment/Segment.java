@@ -28,7 +28,7 @@ public final class Segment {
     private final LazyFile file;
     private final SegmentAge age;
 
-    /** The end of the batches that were {@link #added}. What is after it was left by a failed write. */
+    /** The end of the batches that were {@link #added}. Any later bytes are left over from a failed write. */
     private int sizeInBytes;
 
     /** Exclusive. */
@@ -55,7 +55,7 @@ public final class Segment {
         this.endOffset = baseOffset;
     }
 
-    /** Creates an empty, active segment. Old files of its name are overwritten. */
+    /** Creates an empty, active segment. Existing files with the same name are overwritten. */
     public static Segment create(Disk disk, String directory, long baseOffset, int indexMaxBytes, long nowMs)
             throws IOException {
         disk.delete(SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG));
@@ -95,7 +95,7 @@ public final class Segment {
         return sizeInBytes;
     }
 
-    /** When the last batch was appended; for a segment found at start, the time of its file. */
+    /** When the last batch was appended; for a segment found at startup, the time of its file. */
     public long lastAppendMs() {
         return age.lastAppendMs();
     }
@@ -165,7 +165,7 @@ public final class Segment {
     }
 
     /**
-     * Moves the cursor to the first batch that reaches to {@code offset} or beyond.
+     * Moves the cursor to the first batch that ends at or after {@code offset}.
      *
      * @return false if there is none
      * @throws CorruptSegmentException if a batch on the way is damaged
@@ -208,12 +208,12 @@ public final class Segment {
         cursor.start(file(), indexes.offsets().lastPosition(), sizeInBytes);
     }
 
-    /** Moves the cursor to the first batch whose largest timestamp and last offset are not below these. */
+    /** Moves the cursor to the first batch whose largest timestamp and last offset reach the given values. */
     public boolean seekTimestamp(BatchCursor cursor, long timestamp, long fromOffset) throws IOException {
         return search.seekTimestamp(cursor, timestamp, fromOffset);
     }
 
-    /** Removes every batch that reaches to {@code offset} or beyond. The segment must be active. */
+    /** Removes every batch that ends at or after {@code offset}. The segment must be active. */
     public void truncateTo(BatchCursor cursor, long offset) throws IOException {
         try {
             int position = endPositionBelow(cursor, offset);
@@ -229,7 +229,7 @@ public final class Segment {
         transactions.truncateTo(endOffset);
     }
 
-    /** Cuts the file. Indexes and counts are wrong until the following {@link #startOver} or {@link #scanTail}. */
+    /** Truncates the file. Indexes and counts are wrong until the following {@link #startOver} or {@link #scanTail}. */
     public void cutAt(int position) throws IOException {
         file().truncate(position);
         sizeInBytes = position;
@@ -288,7 +288,7 @@ public final class Segment {
         endOffset = newEndOffset;
     }
 
-    /** Ends appends: the time index gets the largest timestamp as its last entry, and both indexes are cut to size. */
+    /** Ends appends: the time index gets the largest timestamp as its last entry, and both indexes are trimmed. */
     public void seal() throws IOException {
         indexes.seal();
     }
@@ -299,7 +299,7 @@ public final class Segment {
         endOffset = nextBaseOffset;
     }
 
-    /** Makes the segment active again, after those after it were removed. */
+    /** Makes the segment active again, after the later segments were removed. */
     public void unseal() throws IOException {
         if (indexes.isSealed()) {
             indexes.unseal();
@@ -307,7 +307,7 @@ public final class Segment {
         }
     }
 
-    /** What a flush off the loop has to force; the caller closes it. */
+    /** A handle for flushing this segment off the loop; the caller closes it. */
     public FlushHandle flushHandle() throws IOException {
         return new FlushHandle(file.retain(), transactions.retainUnforced());
     }
@@ -319,7 +319,7 @@ public final class Segment {
         transactions.closeIdle();
     }
 
-    /** Closes the segment permanently, with its indexes cut to size, as a clean stop does. */
+    /** Closes the segment permanently, with its indexes trimmed, as a clean shutdown does. */
     public void close() throws IOException {
         seal();
         abandon();
@@ -332,7 +332,7 @@ public final class Segment {
         transactions.close();
     }
 
-    /** Closes the segment and renames its files, so that no start finds them. Returns the new paths. */
+    /** Closes the segment and renames its files, so that no restart finds them. Returns the new paths. */
     public List<String> retire() throws IOException {
         abandon();
         return SegmentFiles.retire(disk, directory, baseOffset);

@@ -14,12 +14,12 @@ import java.util.List;
  *
  * <ol>
  *   <li>{@code .cleaned}: incomplete. A restart deletes it.
- *   <li>{@code .swap}, from {@link #commit} on: complete and durable. A restart replaces every segment by it that its
+ *   <li>{@code .swap}, from {@link #commit} on: complete and durable. A restart swaps it in for every segment that its
  *       offsets cover.
  *   <li>no suffix, from {@link #putInPlace} on: a segment like others.
  * </ol>
  *
- * <p>After a crash of the machine, the renames in a directory must be there in the order in which they were made, as
+ * <p>After a machine crash, the renames in a directory must have persisted in the order in which they were made, as
  * the journals of ext4 and XFS guarantee. The methods before {@link #commit} block and are for a background thread, one
  * at a time; the others are for the log's owner.
  */
@@ -33,11 +33,11 @@ public final class SegmentDraft {
     private final int indexIntervalBytes;
     private final SegmentIndexes indexes;
     private final TransactionIndex transactions;
-    private final ByteBuffer unwritten;
+    private final ByteBuffer writeBuffer;
     private final RecordBatch header = new RecordBatch();
     private final DiskFile file;
 
-    /** Bytes in the file and in {@link #unwritten}. */
+    /** Bytes in the file and in {@link #writeBuffer}. */
     private int sizeInBytes;
 
     private boolean open = true;
@@ -58,11 +58,11 @@ public final class SegmentDraft {
         this.indexes = indexes;
         this.transactions = transactions;
         this.file = file;
-        this.unwritten = ByteBuffer.allocate(Math.max(bufferBytes, RecordBatch.HEADER_SIZE));
+        this.writeBuffer = ByteBuffer.allocate(Math.max(bufferBytes, RecordBatch.HEADER_SIZE));
     }
 
     /**
-     * Creates a draft. Old files of its name are overwritten.
+     * Creates a draft. Existing files with the same name are overwritten.
      *
      * @param baseOffset of the first segment that it replaces
      * @param bufferBytes how much is written at a time
@@ -94,7 +94,7 @@ public final class SegmentDraft {
     /**
      * Adds a batch.
      *
-     * @param batch from position to limit; stays the caller's
+     * @param batch from position to limit; still owned by the caller
      * @throws CorruptSegmentException if the draft gets too large for the positions in an index
      */
     public void append(ByteBuffer batch) throws IOException {
@@ -105,21 +105,21 @@ public final class SegmentDraft {
         header.wrap(batch, batch.position());
         indexes.reserve(size, indexIntervalBytes);
         indexes.added(header, sizeInBytes, indexIntervalBytes);
-        if (size > unwritten.remaining()) {
+        if (size > writeBuffer.remaining()) {
             writeOut();
         }
-        if (size > unwritten.capacity()) {
+        if (size > writeBuffer.capacity()) {
             file.write(batch.duplicate(), sizeInBytes);
         } else {
-            unwritten.put(batch.duplicate());
+            writeBuffer.put(batch.duplicate());
         }
         sizeInBytes += size;
     }
 
     private void writeOut() throws IOException {
-        unwritten.flip();
-        file.write(unwritten, sizeInBytes - unwritten.limit());
-        unwritten.clear();
+        writeBuffer.flip();
+        file.write(writeBuffer, sizeInBytes - writeBuffer.limit());
+        writeBuffer.clear();
     }
 
     /** Adds an aborted transaction; its marker is added before or after. */
@@ -165,11 +165,11 @@ public final class SegmentDraft {
     }
 
     /**
-     * From here on a start uses the draft. The caller {@link Segment#retire retires} the segments that it replaces and
-     * calls {@link #putInPlace} before it changes anything else in the log.
+     * From here on a restart uses the draft. The caller {@link Segment#retire retires} the segments that it replaces
+     * and calls {@link #putInPlace} before it changes anything else in the log.
      */
     public void commit() throws IOException {
-        // The log last: as long as any file is called .cleaned, a start uses none of them.
+        // The log last: as long as any file is called .cleaned, a restart uses none of them.
         for (String suffix : existing(SegmentFiles.CLEANED)) {
             disk.rename(path(suffix, SegmentFiles.CLEANED), path(suffix, SegmentFiles.SWAP));
         }

@@ -17,7 +17,7 @@ public final class SegmentFiles {
     /** The files of a segment. */
     public static final List<String> SEGMENT_SUFFIXES = List.of(LOG, OFFSET_INDEX, TIME_INDEX, TXN_INDEX);
 
-    /** Added to files that wait for their deletion. */
+    /** Added to files that are marked for deletion. */
     public static final String DELETED = ".deleted";
 
     /** Added to the files of an incomplete {@link SegmentDraft}. */
@@ -45,7 +45,7 @@ public final class SegmentFiles {
     }
 
     /**
-     * Renames the files of a segment, so that no start finds them.
+     * Renames the files of a segment, so that no restart finds them.
      *
      * @return the new paths
      */

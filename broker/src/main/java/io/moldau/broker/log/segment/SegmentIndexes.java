@@ -6,7 +6,7 @@ import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 
-/** The offset index and the time index of a segment, with what their next entries need. Owned by the segment. */
+/** The offset index and the time index of a segment, and the state needed to append to them. Owned by the segment. */
 final class SegmentIndexes {
     private final OffsetIndex offsets;
     private final TimeIndex times;
@@ -20,7 +20,7 @@ final class SegmentIndexes {
     /** The last offset of the batch that has the largest timestamp. */
     private long maxTimestampOffset;
 
-    /** Whether the two fields above are known. Those of a sealed segment are read when they are needed. */
+    /** Whether the two fields above are known. A sealed segment loads them on demand. */
     private boolean maxTimestampKnown;
 
     private SegmentIndexes(OffsetIndex offsets, TimeIndex times, boolean sealed) {
@@ -110,9 +110,7 @@ final class SegmentIndexes {
         times.reserve(entries + 1);
     }
 
-    /**
-     * Called after the append of a batch at {@code position}, and indexes it if the last entry is far enough back.
-     */
+    /** Indexes the batch just appended at {@code position}, if the last entry is far enough back. */
     void added(RecordBatch header, int position, int intervalBytes) throws IOException {
         noteTimestamp(header);
         if (bytesSinceEntry > intervalBytes) {
@@ -153,7 +151,7 @@ final class SegmentIndexes {
         maxTimestampKnown = true;
     }
 
-    /** Ends appends: the largest timestamp becomes the last entry, and both files are cut to size. */
+    /** Ends appends: the largest timestamp becomes the last entry, and both files are trimmed. */
     void seal() throws IOException {
         if (sealed) {
             return;

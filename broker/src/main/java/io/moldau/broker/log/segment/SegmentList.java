@@ -60,16 +60,16 @@ public final class SegmentList {
     }
 
     /** Whether the list has these segments, consecutively, and none of them is active. */
-    public boolean hasSealed(List<Segment> row) {
-        int at = segments.indexOf(row.get(0));
-        int end = at + row.size();
-        return at >= 0 && end < segments.size() && segments.subList(at, end).equals(row);
+    public boolean hasSealed(List<Segment> oldSegments) {
+        int at = segments.indexOf(oldSegments.get(0));
+        int end = at + oldSegments.size();
+        return at >= 0 && end < segments.size() && segments.subList(at, end).equals(oldSegments);
     }
 
-    /** Replaces segments that follow each other by one that has the base offset of the first. */
-    public void replace(List<Segment> row, Segment replacement) {
-        int at = segments.indexOf(row.get(0));
-        remove(at, at + row.size());
+    /** Replaces consecutive segments with one that has the base offset of the first. */
+    public void replace(List<Segment> oldSegments, Segment replacement) {
+        int at = segments.indexOf(oldSegments.get(0));
+        remove(at, at + oldSegments.size());
         segments.add(at, replacement);
     }
 
@@ -134,7 +134,7 @@ public final class SegmentList {
         }
     }
 
-    /** Closes every segment as a clean stop does. */
+    /** Closes every segment as a clean shutdown does. */
     public void close() throws IOException {
         for (Segment segment : segments) {
             segment.close();

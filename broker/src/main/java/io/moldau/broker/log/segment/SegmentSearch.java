@@ -39,7 +39,7 @@ final class SegmentSearch {
             }
             expected = batch.nextOffset();
             if (batch.lastOffset() >= offset) {
-                checkReached(file, cursor, offset);
+                checkGap(file, cursor, offset);
                 return true;
             }
         }
@@ -68,7 +68,7 @@ final class SegmentSearch {
      * Checks a batch that begins after the requested offset. Compaction leaves such gaps, but so does a damaged base
      * offset, which no checksum covers: only the next batch shows the difference.
      */
-    private void checkReached(DiskFile file, BatchCursor cursor, long offset) throws IOException {
+    private void checkGap(DiskFile file, BatchCursor cursor, long offset) throws IOException {
         RecordBatch batch = cursor.batch();
         if (batch.baseOffset() <= offset) {
             return;

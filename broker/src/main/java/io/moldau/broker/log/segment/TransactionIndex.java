@@ -189,7 +189,7 @@ public final class TransactionIndex {
         }
         var entry = new AbortedTransaction(
                 window.getLong(at + 2), window.getLong(at + 10), window.getLong(at + 18), window.getLong(at + 26));
-        // A marker is after at least one record, so zeros are no entry.
+        // A marker is after at least one record, so all zeros is not a valid entry.
         return entry.firstOffset() >= 0 && entry.firstOffset() < entry.lastOffset() ? entry : null;
     }
 

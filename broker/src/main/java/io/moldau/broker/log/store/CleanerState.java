@@ -6,7 +6,7 @@ import io.moldau.broker.log.clean.CleaningResult;
  * What the cleaner did last.
  *
  * @param roundMs when the last round began, in milliseconds of the broker's monotonic clock
- * @param maxDirtyPercent the largest dirty part that a log had in that round, in percent of the log
- * @param cleaned what was cleaned in the last round that cleaned anything
+ * @param maxDirtyPercent the highest dirty ratio of any log in that round, in percent
+ * @param cleaned the result of the last round that cleaned anything
  */
 public record CleanerState(long roundMs, int maxDirtyPercent, CleaningResult cleaned) {}

@@ -29,8 +29,8 @@ final class DirectoryRun {
     private static final String LOCK_NAME = ".lock";
 
     /**
-     * A file of our own, there while the directory may be the mount point of a volume that is not mounted. Mounting the
-     * volume hides the file.
+     * A Moldau-specific marker file that exists while the directory may be the mount point of a volume that is not
+     * mounted. Mounting the volume hides the file.
      */
     static final String UNFILLED_NAME = ".moldau_unfilled";
 
@@ -41,7 +41,7 @@ final class DirectoryRun {
     private final List<TopicPartition> partitions;
 
     /** Whether the directory was empty although others were in use: new, or its volume is not mounted. */
-    private boolean unfilled;
+    private boolean mayBeUnmounted;
 
     /** Whether a log was not created because it may be on the volume that is not mounted. */
     private boolean lacksLogs;
@@ -52,18 +52,16 @@ final class DirectoryRun {
             ShutdownMarker last,
             String bootId,
             List<TopicPartition> partitions,
-            boolean unfilled) {
+            boolean mayBeUnmounted) {
         this.dir = dir;
         this.lock = lock;
         this.last = last;
         this.bootId = bootId;
         this.partitions = partitions;
-        this.unfilled = unfilled;
+        this.mayBeUnmounted = mayBeUnmounted;
     }
 
-    /**
-     * Claims the directory. If that fails, the next start finds a directory that was closed cleanly as clean as before.
-     */
+    /** Claims the directory. If that fails, a cleanly closed directory keeps its clean-shutdown marker. */
     static DirectoryRun start(Disk disk, String bootId, Consumer<LogDirFailure> onFailure) throws IOException {
         requireReadableOwner(disk);
         DirectoryLock lock = disk.lock(LOCK_NAME);
@@ -98,7 +96,7 @@ final class DirectoryRun {
         }
     }
 
-    /** Deletes the partition directories that wait for it, and returns the others. */
+    /** Deletes the partition directories marked for deletion, and returns the others. */
     private static List<TopicPartition> clear(LogDir dir) throws IOException {
         var partitions = new ArrayList<TopicPartition>();
         for (String name : dir.disk().list("")) {
@@ -129,7 +127,7 @@ final class DirectoryRun {
             try {
                 disk.delete(path);
             } catch (IOException e) {
-                // Only now: a symbolic link is deleted, and what it leads to stays.
+                // Recurse only after the delete has failed, so that symbolic links are never followed.
                 if (!disk.isDirectory(path)) {
                     throw e;
                 }
@@ -159,17 +157,17 @@ final class DirectoryRun {
     }
 
     /**
-     * The directory is unused, but others are not. The replicas in the others lack no records; only a log that no
-     * directory has may be missing, see {@link #refusal}.
+     * Marks this directory as possibly unmounted: it is unused while others are in use. The replicas in the others lack
+     * no records; only a log that no directory has may be missing, see {@link #refusal}.
      */
-    void beginUnfilled() {
+    void markPossiblyUnmounted() {
         LOG.warn(
                 "log directory {} is empty, and others are not: if its volume is not mounted, mount it and restart; if it is"
                         + " new, it takes logs from the next start on",
                 dir);
         try {
             WholeFile.replaceText(dir.disk(), UNFILLED_NAME, "1\n");
-            unfilled = true;
+            mayBeUnmounted = true;
             dir.clearLostWrites(bootId);
         } catch (IOException e) {
             dir.fail("marking it as empty", e);
@@ -177,17 +175,17 @@ final class DirectoryRun {
     }
 
     /** Whether the directory may be the mount point of a volume that is not mounted. */
-    boolean isUnfilled() {
-        return unfilled;
+    boolean mayBeUnmounted() {
+        return mayBeUnmounted;
     }
 
     /**
-     * Why the log of a replica that is in sync must not be created although no directory has it, or null: the log may
-     * be on the volume that belongs here.
+     * The reason not to recreate the missing log of an in-sync replica, or null. The log may be on this directory's
+     * unmounted volume.
      */
     @Nullable
     String refusal() {
-        if (!unfilled) {
+        if (!mayBeUnmounted) {
             return null;
         }
         lacksLogs = true;
@@ -197,7 +195,7 @@ final class DirectoryRun {
                 .formatted(dir, dir, UNFILLED_NAME);
     }
 
-    /** Ends the run before anything was appended: the next start finds the directory as this one did. */
+    /** Ends the run before anything was appended: the next startup finds the directory as this one did. */
     void abandon() throws IOException {
         if (last.clean()) {
             ShutdownMarker.stopCleanly(dir.disk());
@@ -220,7 +218,7 @@ final class DirectoryRun {
             if (failure == null) {
                 dir.markTransactionsIndexed();
             }
-            if (failure == null && unfilled && !lacksLogs) {
+            if (failure == null && mayBeUnmounted && !lacksLogs) {
                 dir.disk().delete(UNFILLED_NAME);
             }
             if (failure != null && failure.mayHaveLostWrites()) {

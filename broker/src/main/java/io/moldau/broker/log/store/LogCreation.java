@@ -26,7 +26,7 @@ final class LogCreation {
 
     private final Background background;
     private final Loop loop;
-    private final Queue<Request> waiting = new ArrayDeque<>();
+    private final Queue<Request> queue = new ArrayDeque<>();
     private int tasks;
 
     LogCreation(Background background, Loop loop) {
@@ -54,15 +54,15 @@ final class LogCreation {
             Uuid topicId,
             TopicConfig topicConfig,
             BiConsumer<@Nullable Log, @Nullable Throwable> done) {
-        waiting.add(new Request(context, topicId, topicConfig, done));
+        queue.add(new Request(context, topicId, topicConfig, done));
         startTasks();
     }
 
     private void startTasks() {
-        while (tasks < MAX_TASKS && !waiting.isEmpty()) {
+        while (tasks < MAX_TASKS && !queue.isEmpty()) {
             List<Request> batch = new ArrayList<>();
-            while (batch.size() < MAX_LOGS_PER_TASK && !waiting.isEmpty()) {
-                batch.add(waiting.remove());
+            while (batch.size() < MAX_LOGS_PER_TASK && !queue.isEmpty()) {
+                batch.add(queue.remove());
             }
             tasks++;
             background.run(() -> create(batch), loop, (outcomes, error) -> {

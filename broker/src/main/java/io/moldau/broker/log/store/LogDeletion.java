@@ -29,7 +29,7 @@ final class LogDeletion {
 
     private final LogServices services;
     private final Loop loop;
-    private final Queue<Request> waiting = new ArrayDeque<>();
+    private final Queue<Request> queue = new ArrayDeque<>();
     private boolean running;
 
     LogDeletion(LogServices services, Loop loop) {
@@ -53,21 +53,21 @@ final class LogDeletion {
     void delete(TopicPartition partition, LogDir dir, long deleteDelayMs, Consumer<@Nullable Throwable> done) {
         dir.forget(partition);
         String newName = PartitionDirectory.deletedName(partition, services.random());
-        waiting.add(new Request(partition, dir, newName, deleteDelayMs, done));
+        queue.add(new Request(partition, dir, newName, deleteDelayMs, done));
         startTask();
     }
 
     private void startTask() {
-        if (running || waiting.isEmpty()) {
+        if (running || queue.isEmpty()) {
             return;
         }
         running = true;
-        LogDir dir = waiting.element().dir();
+        LogDir dir = queue.element().dir();
         List<Request> batch = new ArrayList<>();
         while (batch.size() < MAX_LOGS_PER_TASK
-                && !waiting.isEmpty()
-                && waiting.element().dir() == dir) {
-            batch.add(waiting.remove());
+                && !queue.isEmpty()
+                && queue.element().dir() == dir) {
+            batch.add(queue.remove());
         }
         services.background().run(() -> rename(dir, batch), loop, (renamed, error) -> {
             running = false;

@@ -28,7 +28,7 @@ final class LogPlacement {
     LogDir place() {
         LogDir chosen = runs.stream()
                 .filter(run -> run.dir().isOnline())
-                .min(Comparator.comparing(DirectoryRun::isUnfilled)
+                .min(Comparator.comparing(DirectoryRun::mayBeUnmounted)
                         .thenComparing(run -> counts.getOrDefault(run.dir(), 0)))
                 .map(DirectoryRun::dir)
                 .orElse(null);
@@ -38,7 +38,7 @@ final class LogPlacement {
         return chosen;
     }
 
-    /** Why the log of a replica, which no directory has, must not be created empty; null if it may. */
+    /** The reason not to create an empty log in place of a replica's missing one, or null. */
     @Nullable
     String refusal(ReplicaStatus replica) {
         if (replica == ReplicaStatus.NEW || replica == ReplicaStatus.BEHIND) {

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of this broker, by partition: opens the log directories at start, creates and deletes logs, and runs their
+ * All logs of this broker, by partition: opens the log directories at startup, creates and deletes logs, and runs their
  * periodic tasks. Methods and callbacks run on the store's loop. Each log belongs to the loop of its partition; work
  * that blocks runs in the background.
  */
@@ -54,7 +54,7 @@ public final class LogStore {
     private final List<DirectoryRun> runs = new ArrayList<>();
     private final Map<TopicPartition, Log> logs = new HashMap<>();
 
-    /** The log directories that could not be opened at start. */
+    /** The log directories that could not be opened at startup. */
     private final List<LogDir> unusable = new ArrayList<>();
 
     /** The partitions whose logs could not be opened, and the directories that hold their files. */
@@ -66,7 +66,7 @@ public final class LogStore {
     private volatile OpeningProgress openingProgress = new OpeningProgress(0, 0);
 
     /** The creations and deletions of each partition run one after the other. */
-    private final PartitionQueues busy = new PartitionQueues();
+    private final PartitionQueues queues = new PartitionQueues();
 
     private final LogPlacement placement = new LogPlacement(runs);
     private final LogCreation creation;
@@ -139,7 +139,7 @@ public final class LogStore {
         });
     }
 
-    /** How far {@link #open} has come; from any thread. */
+    /** The progress of {@link #open}; from any thread. */
     public OpeningProgress openingProgress() {
         return openingProgress;
     }
@@ -181,16 +181,16 @@ public final class LogStore {
             ReplicaStatus replica,
             BiConsumer<@Nullable Log, @Nullable Throwable> done) {
         loop.assertOnLoop();
-        busy.enqueue(partition, () -> {
-            Log present = logs.get(partition);
-            if (present != null) {
-                finish(partition, done, present, null);
+        queues.enqueue(partition, () -> {
+            Log existing = logs.get(partition);
+            if (existing != null) {
+                finish(partition, done, existing, null);
                 return;
             }
-            String obstacle = obstacle(partition, replica);
-            LogDir dir = obstacle == null ? placement.place() : null;
+            String refusal = refusal(partition, replica);
+            LogDir dir = refusal == null ? placement.place() : null;
             if (dir == null) {
-                String why = obstacle == null ? "no log directory is online" : obstacle;
+                String why = refusal == null ? "no log directory is online" : refusal;
                 LOG.error("cannot create the log of {}: {}", partition, why);
                 finish(partition, done, null, new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, why));
                 return;
@@ -209,7 +209,7 @@ public final class LogStore {
     }
 
     /** Why the log of a partition must not be created, or null. */
-    private @Nullable String obstacle(TopicPartition partition, ReplicaStatus replica) {
+    private @Nullable String refusal(TopicPartition partition, ReplicaStatus replica) {
         LogDir holder = unopened.get(partition);
         if (holder != null) {
             return "its files in " + holder + " could not be opened at start";
@@ -238,7 +238,7 @@ public final class LogStore {
             BiConsumer<@Nullable Log, @Nullable Throwable> done,
             @Nullable Log log,
             @Nullable Throwable error) {
-        busy.finished(partition);
+        queues.finished(partition);
         done.accept(log, error);
     }
 
@@ -249,13 +249,13 @@ public final class LogStore {
      */
     public void delete(TopicPartition partition, Consumer<@Nullable Throwable> done) {
         loop.assertOnLoop();
-        busy.enqueue(partition, () -> {
+        queues.enqueue(partition, () -> {
             Log log = logs.get(partition);
             LogDir dir = log == null ? unopened.get(partition) : log.dir();
             LogDirFailure offline = dir == null ? failureAtStart : dir.failure();
             if (dir == null || offline != null) {
                 // The log stays with its files in the failed directory; both are deleted once that is back.
-                busy.finished(partition);
+                queues.finished(partition);
                 done.accept(
                         offline == null ? null : new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, offline.message()));
                 return;
@@ -266,7 +266,7 @@ public final class LogStore {
                 if (log != null && error instanceof IOException) {
                     logs.put(partition, log);
                 }
-                busy.finished(partition);
+                queues.finished(partition);
                 done.accept(error);
             };
             if (log == null) {
@@ -312,19 +312,19 @@ public final class LogStore {
         return loopOf.apply(log.partition());
     }
 
-    /** Applies other limits to the cleaning of compacted logs. */
+    /** Reconfigures the cleaner. */
     public void configure(CleanerConfig changed) {
         loop.assertOnLoop();
         cleaner.configure(changed);
     }
 
     /**
-     * Call this when the controller knows that logs here may have lost writes. Until then every start reports it again,
-     * even after a clean stop.
+     * Call this when the controller knows that logs here may have lost writes. Until then every restart reports it
+     * again, even after a clean shutdown.
      */
     public void clearLostWrites() {
         loop.assertOnLoop();
-        inAll(DirectoryRun::clearLostWrites, () -> {});
+        forEachDirectory(DirectoryRun::clearLostWrites, () -> {});
     }
 
     /**
@@ -336,11 +336,11 @@ public final class LogStore {
         loop.assertOnLoop();
         periodicTasks.stop();
         cleaner.stop();
-        new StoreClosing(logs(), loop, this::loopOf, () -> inAll(DirectoryRun::end, done)).run();
+        new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(DirectoryRun::end, done)).run();
         logs.clear();
     }
 
-    private void inAll(Consumer<DirectoryRun> action, Runnable done) {
+    private void forEachDirectory(Consumer<DirectoryRun> action, Runnable done) {
         Callable<Boolean> inBackground = () -> {
             runs.forEach(action);
             return true;

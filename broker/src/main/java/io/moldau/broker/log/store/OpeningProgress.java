@@ -1,7 +1,7 @@
 package io.moldau.broker.log.store;
 
 /**
- * How far the start of a log store has come.
+ * The progress of log loading at startup.
  *
  * @param opened logs that are open, or cannot be opened
  * @param logs all logs that were found; 0 until the directories are read

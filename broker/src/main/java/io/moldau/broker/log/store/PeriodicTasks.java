@@ -9,10 +9,10 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 
 /**
- * The periodic tasks on all logs: retention, flushes, checkpoints, and closing what is idle. Owned by the store's loop.
+ * The periodic tasks on all logs: retention, flushes, checkpoints, and closing idle files. Owned by the store's loop.
  */
 final class PeriodicTasks {
-    /** How late a flush may start that a topic's age limit requires. */
+    /** The longest delay of a flush that {@code flush.ms} requires. */
     private static final long MAX_FLUSH_CHECK_MS = 1000;
 
     private static final long IDLE_FILES_MS = 60_000;

@@ -20,7 +20,7 @@ import java.util.Queue;
  * store's loop.
  */
 final class StoreCleaner {
-    /** The keys may take one part in this many of the broker's heap: requests need it, too. */
+    /** The offset maps may use at most the heap size divided by this number. */
     private static final int HEAP_PARTS = 4;
 
     private final LogStore store;
@@ -29,7 +29,7 @@ final class StoreCleaner {
     private final long heapBytes;
     private final CleanerThrottle throttle;
     private CleanerConfig config;
-    private final Queue<Candidate> waiting = new ArrayDeque<>();
+    private final Queue<Candidate> queue = new ArrayDeque<>();
     private int running;
 
     /** What this round has cleaned so far. */
@@ -56,7 +56,7 @@ final class StoreCleaner {
         }
     }
 
-    /** Applies other limits: the throttle at once, memory and threads from the next log on. */
+    /** Applies new limits: the throttle at once, memory and threads from the next log on. */
     void configure(CleanerConfig changed) {
         config = changed;
         throttle.limitTo(changed.maxBytesPerSecond());
@@ -69,7 +69,7 @@ final class StoreCleaner {
     /** Starts no further cleaning. A running one ends when its log is closed. */
     void stop() {
         stopped = true;
-        waiting.clear();
+        queue.clear();
     }
 
     private void startRoundLater() {
@@ -87,7 +87,7 @@ final class StoreCleaner {
             state = new CleanerState(clock.monotonicMs(), (int) (100 * dirtiest), state.cleaned());
             found.stream()
                     .sorted(Comparator.comparingDouble(Candidate::dirtyRatio).reversed())
-                    .forEach(waiting::add);
+                    .forEach(queue::add);
             round = CleaningResult.NONE;
             cleanNext();
         });
@@ -95,13 +95,13 @@ final class StoreCleaner {
 
     private static Optional<Candidate> candidate(Log log, long nowMs) {
         TopicConfig.Compaction rules = log.config().compaction();
-        CleanableRange part = log.compaction().cleanableRange(rules, nowMs);
-        return part != null && part.isDue(rules) ? Optional.of(new Candidate(log, part.ratio())) : Optional.empty();
+        CleanableRange range = log.compaction().cleanableRange(rules, nowMs);
+        return range != null && range.isDue(rules) ? Optional.of(new Candidate(log, range.ratio())) : Optional.empty();
     }
 
     private void cleanNext() {
-        while (!stopped && running < config.threads() && !waiting.isEmpty()) {
-            Log log = waiting.remove().log();
+        while (!stopped && running < config.threads() && !queue.isEmpty()) {
+            Log log = queue.remove().log();
             CleanerLimits limits = limitsPerLog();
             running++;
             store.loopOf(log)
@@ -109,7 +109,7 @@ final class StoreCleaner {
                             .clean(log.config(), limits, result -> loop.execute(() -> finished(result))));
         }
         if (running == 0) {
-            waiting.clear();
+            queue.clear();
             endRound();
         }
     }

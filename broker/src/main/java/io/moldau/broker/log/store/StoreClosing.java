@@ -8,16 +8,16 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * The clean stop of a {@link LogStore}'s logs, several at a time: enough to keep every background thread busy, so that
- * the file system commits for several at once, and few enough for the background's queue. Owned by the store's loop;
- * used once.
+ * Closes the logs of a {@link LogStore} at shutdown, several at a time: enough to keep every background thread busy, so
+ * that the file system commits for several at once, and few enough for the background's queue. Owned by the store's
+ * loop; used once.
  */
 final class StoreClosing {
     private static final int MAX_CONCURRENT = 32;
 
     private final Loop loop;
     private final Function<Log, Loop> loopOf;
-    private final Queue<Log> waiting;
+    private final Queue<Log> queue;
     private final Runnable done;
 
     /** Logs that are not closed yet. */
@@ -26,7 +26,7 @@ final class StoreClosing {
     StoreClosing(Collection<Log> logs, Loop loop, Function<Log, Loop> loopOf, Runnable done) {
         this.loop = loop;
         this.loopOf = loopOf;
-        this.waiting = new ArrayDeque<>(logs);
+        this.queue = new ArrayDeque<>(logs);
         this.done = done;
         this.open = logs.size();
     }
@@ -41,7 +41,7 @@ final class StoreClosing {
     }
 
     private void closeNext() {
-        Log log = waiting.poll();
+        Log log = queue.poll();
         if (log != null) {
             loopOf.apply(log).execute(() -> log.close(() -> loop.execute(this::closed)));
         }

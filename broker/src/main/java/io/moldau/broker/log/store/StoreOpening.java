@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The start of a {@link LogStore}: claims the log directories one after the other, then opens their logs, several per
+ * Starts a {@link LogStore}: claims the log directories one after the other, then opens their logs, several per
  * directory at a time. Owned by the store's loop; used once.
  */
 final class StoreOpening {
@@ -138,13 +138,13 @@ final class StoreOpening {
             throw new IOException("no log directory can be used", last);
         }
         if (!claimed.runs().stream().allMatch(DirectoryRun::isUnused)) {
-            claimed.runs().stream().filter(DirectoryRun::isUnused).forEach(DirectoryRun::beginUnfilled);
+            claimed.runs().stream().filter(DirectoryRun::isUnused).forEach(DirectoryRun::markPossiblyUnmounted);
         }
         return claimed;
     }
 
     /**
-     * Marks lost writes on disk before it reports the failure: the next start under the same kernel would otherwise
+     * Marks lost writes on disk before it reports the failure: the next startup under the same kernel would otherwise
      * trust the page cache, and a broker without another directory ends its process at once.
      */
     private void onFailure(Disk disk, LogDirFailure failure) {

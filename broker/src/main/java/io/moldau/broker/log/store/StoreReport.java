@@ -3,7 +3,7 @@ package io.moldau.broker.log.store;
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import java.util.List;
 
-/** What a start found in the log directories. */
+/** The state of the log directories at startup. */
 public record StoreReport(List<Directory> directories) {
 
     /**
