@@ -62,7 +62,7 @@ final class ApiMetrics {
         if (WITH_RECORDS.contains(request)) {
             // Records are neither converted nor copied: as many zeros as there were requests.
             for (String unused : List.of("TemporaryMemoryBytes", "MessageConversionsTimeMs")) {
-                group.histogram(unused, () -> values(request, RequestMetric.THROTTLE_TIME), "request", request);
+                group.zeros(unused, () -> values(request, RequestMetric.THROTTLE_TIME), "request", request);
             }
         }
     }

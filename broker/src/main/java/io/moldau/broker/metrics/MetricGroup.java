@@ -50,6 +50,11 @@ final class MetricGroup {
         table.add(name(metric, tags), new MeasuredHistogram(new RecentValues(values, 1)));
     }
 
+    /** Adds a histogram that counts the samples, but reports each of them as 0. */
+    void zeros(String metric, Supplier<? extends Collection<Distribution>> samples, String... tags) {
+        table.add(name(metric, tags), new MeasuredHistogram(new RecentValues(samples, 0)));
+    }
+
     /** Adds a timer from durations in microseconds. */
     void timer(String metric, Supplier<? extends Collection<Distribution>> micros, String... tags) {
         table.addTimer(name(metric, tags), new RecentValues(micros, 1e3));

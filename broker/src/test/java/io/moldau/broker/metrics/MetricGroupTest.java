@@ -2,7 +2,10 @@ package io.moldau.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.codahale.metrics.Histogram;
+import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.ManualClock;
+import java.util.List;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
@@ -28,5 +31,17 @@ class MetricGroupTest {
         String name = group.name("LogDirectoryOffline", "logDirectory", "/data/a,b*");
         assertThat(name).isEqualTo("kafka.log:type=LogManager,name=LogDirectoryOffline,logDirectory=\"/data/a,b\\*\"");
         assertThat(new ObjectName(name).isPattern()).isFalse();
+    }
+
+    @Test
+    void aHistogramOfZerosKeepsOnlyTheCountOfItsSamples() {
+        MetricTable table = new MetricTable(new ManualClock());
+        Distribution samples = new Distribution();
+        samples.record(5_000);
+        new MetricGroup(table, "d", "T").zeros("Unused", () -> List.of(samples));
+
+        Histogram zeros = table.registry().histogram("d:type=T,name=Unused");
+        assertThat(zeros.getCount()).isEqualTo(1);
+        assertThat(zeros.getSnapshot().getMax()).isZero();
     }
 }
