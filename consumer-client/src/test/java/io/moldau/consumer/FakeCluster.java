@@ -142,7 +142,10 @@ final class FakeCluster {
     private static MetadataResponseTopic unknown(String name) {
         return MetadataResponseTopic.builder()
                 .name(name)
-                .errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
+                .errorCode((name.equals("denied")
+                                ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                                : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+                        .code())
                 .build();
     }
 

@@ -503,4 +503,16 @@ class GroupConsumerTest {
             assertThat(consumer.assignment()).isEmpty();
         }
     }
+
+    @Test
+    void aPollReportsADeniedTopicAndTheOthersAreAssigned() {
+        try (Consumer<String, String> consumer = consumer()) {
+            consumer.subscribe(Set.of("t", "denied"), listener);
+            assertThatThrownBy(() -> consumer.poll(LONG)).hasMessage("denied: not authorised for this topic");
+            while (calls.isEmpty()) {
+                assertThat(consumer.poll(SHORT)).isEmpty();
+            }
+            assertThat(calls).containsExactly("assigned [t-0, t-1]");
+        }
+    }
 }

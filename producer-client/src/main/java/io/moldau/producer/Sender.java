@@ -129,6 +129,14 @@ final class Sender implements Transactions.Records {
         metrics.onMetadata();
         if (!ended) {
             accumulator.placeWaiting();
+            for (PartitionQueue queue : accumulator.activeQueues()) {
+                // A denied topic has no leaders in the metadata: its batches would wait for one until they expire.
+                String topic = queue.partition().topic();
+                if (cluster.refusal(topic) == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+                    failWaiting(
+                            queue, ProduceException.refused("topic " + topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+                }
+            }
             run();
         }
     }
@@ -144,11 +152,11 @@ final class Sender implements Transactions.Records {
     /** The cluster returns no producer id: batches that need one cannot be sent. */
     private void onNoProducerId(ErrorCode error) {
         ProduceException cause = ProduceException.refused("the cluster gave no producer id", error);
-        for (PartitionQueue queue : accumulator.activeQueues()) {
-            for (ProducerBatch batch : new ArrayList<>(queue.waiting())) {
-                outcomes.failBatch(queue, batch, cause);
-            }
-        }
+        accumulator.activeQueues().forEach(queue -> failWaiting(queue, cause));
+    }
+
+    private void failWaiting(PartitionQueue queue, ProduceException cause) {
+        new ArrayList<>(queue.waiting()).forEach(batch -> outcomes.failBatch(queue, batch, cause));
     }
 
     @Override

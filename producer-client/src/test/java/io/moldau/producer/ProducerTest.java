@@ -469,4 +469,16 @@ class ProducerTest {
         List<Cluster.PartitionData> last = harness.cluster.requests.get(harness.cluster.requests.size() - 1);
         return new RecordBatch().wrap(last.get(0).batch(), 0);
     }
+
+    @Test
+    void batchesFailWhenTheirTopicIsDenied() {
+        Harness harness = new Harness("linger.ms", "0");
+        harness.await(harness.send("0"));
+        harness.cluster.setLeader(new TopicPartition("t", 0), Cluster.NO_LEADER);
+        CompletableFuture<RecordMetadata> queued = harness.send("1");
+        harness.scheduler.advance(10);
+        harness.cluster.refuseTopic("t", ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(harness.awaitFailure(queued).errorCode()).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        harness.assertNothingHeld();
+    }
 }

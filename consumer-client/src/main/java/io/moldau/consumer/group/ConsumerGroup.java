@@ -5,13 +5,16 @@ import io.moldau.config.ConsumerGroupConfig;
 import io.moldau.consumer.assignor.Assignor;
 import io.moldau.consumer.assignor.Assignors;
 import io.moldau.protocol.api.ConsumerGroupMetadata;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClusterClient;
+import io.moldau.protocol.transport.client.ClusterMetadata;
 import io.moldau.protocol.transport.client.CoordinatorClient;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,6 +32,9 @@ public final class ConsumerGroup {
     private final Offsets offsets;
     private final PollDeadline polls;
     private final Consumer<GroupEvent> events;
+
+    /** The subscribed topics that the last metadata denied. */
+    private List<String> denied = List.of();
 
     /**
      * Sends nothing yet.
@@ -66,6 +72,23 @@ public final class ConsumerGroup {
                 topics::names);
         this.offsets = new Offsets(config, coordinator, membership, client.loop(), backoff, requestTimeoutMs);
         this.polls = new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), membership::onPollExceeded);
+        client.onMetadata(this::reportDenied);
+    }
+
+    /** A denied topic has no partitions to assign: without an error its consumer would wait for ever. */
+    private void reportDenied(ClusterMetadata metadata) {
+        Set<String> subscribed = Objects.requireNonNullElse(topics.names(), Set.of());
+        List<String> now = metadata.topics().values().stream()
+                .filter(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+                .map(ClusterMetadata.Topic::name)
+                .filter(subscribed::contains)
+                .sorted()
+                .toList();
+        if (!denied.containsAll(now)) {
+            events.accept(new GroupEvent.TopicsDenied(
+                    GroupFailure.of(String.join(", ", now), ErrorCode.TOPIC_AUTHORIZATION_FAILED)));
+        }
+        denied = now;
     }
 
     private void onTopicsChanged() {
@@ -86,6 +109,7 @@ public final class ConsumerGroup {
 
     /** Subscribes to these topics, as a new member or as the member that this consumer is. */
     public void subscribe(TopicSelection selection) {
+        denied = List.of();
         polls.start();
         topics.select(selection);
         membership.onSubscribed();

@@ -21,6 +21,9 @@ public sealed interface GroupEvent {
     /** The member is out of the group and does not join again by itself. */
     record Failed(GroupFailure failure) implements GroupEvent {}
 
+    /** The member may not describe topics to which it subscribes. One poll fails; the member stays in the group. */
+    record TopicsDenied(GroupFailure failure) implements GroupEvent {}
+
     /** The last event of a subscription that the user ended. */
     record Unsubscribed() implements GroupEvent {}
 

@@ -150,6 +150,8 @@ public final class Rebalances {
         } else if (event instanceof GroupEvent.Failed failed) {
             lose();
             failure = ConsumeException.of(failed.failure());
+        } else if (event instanceof GroupEvent.TopicsDenied denied) {
+            throw ConsumeException.of(denied.failure());
         }
     }
 
