@@ -17,11 +17,13 @@ import io.moldau.protocol.message.CreateTopicsResponse;
 import io.moldau.protocol.message.DeleteTopicsRequest;
 import io.moldau.protocol.message.DeleteTopicsResponse;
 import io.moldau.protocol.message.MetadataRequest;
+import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.ClusterMetadata;
+import io.moldau.protocol.wire.Uuid;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -168,6 +170,22 @@ public final class ClusterAdmin implements Admin {
                         CreatePartitionsResponse.class,
                         answer -> answer.results().forEach(t -> ResponseErrors.check(t.errorCode(), t.errorMessage())))
                 .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayDescribe(String topic) {
+        MetadataRequest request = MetadataRequest.builder()
+                .topics(List.of(new MetadataRequestTopic(Uuid.ZERO, topic)))
+                .allowAutoTopicCreation(false)
+                .build();
+        return router.sendToAny(request, MetadataResponse.class)
+                .thenApply(answer -> answer.topics().stream()
+                        .noneMatch(each -> each.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
+    }
+
+    @Override
+    public AclAdmin acls() {
+        return new ClusterAcls(router);
     }
 
     @Override

@@ -2,6 +2,10 @@ package io.moldau.cli;
 
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.cli.ClusterOptions.AdminFactory;
+import io.moldau.cli.acl.AclAdd;
+import io.moldau.cli.acl.AclCheck;
+import io.moldau.cli.acl.AclList;
+import io.moldau.cli.acl.AclRemove;
 import io.moldau.cli.cluster.ClusterStatus;
 import io.moldau.cli.config.ConfigExplain;
 import io.moldau.cli.config.ConfigGet;
@@ -15,6 +19,7 @@ import io.moldau.cli.group.GroupDelete;
 import io.moldau.cli.group.GroupDescribe;
 import io.moldau.cli.group.GroupList;
 import io.moldau.cli.group.GroupReset;
+import io.moldau.cli.kafka.KafkaAcls;
 import io.moldau.cli.kafka.KafkaBrokerApiVersions;
 import io.moldau.cli.kafka.KafkaCluster;
 import io.moldau.cli.kafka.KafkaConfigs;
@@ -150,6 +155,10 @@ final class Commands {
                         "Find transactions that no coordinator will end",
                         c -> new TxnFindHanging(c, admins, InstantSource.system()))
                 .add("txn abort", "End a hanging transaction in a partition", c -> new TxnAbort(c, admins))
+                .add("acl list", "List the ACLs", c -> new AclList(c, admins))
+                .add("acl add", "Allow or deny operations to users", c -> new AclAdd(c, admins))
+                .add("acl remove", "Remove ACLs", c -> new AclRemove(c, admins))
+                .add("acl test", "Say whether a user may do something, and why", c -> new AclCheck(c, admins))
                 .add("user list", "List the SCRAM users", c -> new UserList(c, admins))
                 .add("user create", "Create a SCRAM user, or replace its password", c -> new UserCreate(c, admins))
                 .add("user delete", "Delete the credentials of a SCRAM user", c -> new UserDelete(c, admins))
@@ -203,6 +212,7 @@ final class Commands {
                 .add("broker stop", "Stop the brokers started here", BrokerStop::new)
                 .add("completion", "Print a script that completes commands and names", c -> new Completion(c, all()))
                 .add("names", "", c -> new Names(c, admins))
+                .add("kafka-acls", "", c -> new KafkaAcls(c, admins))
                 .add("kafka-leader-election", "", c -> new KafkaLeaderElection(c, admins))
                 .add("kafka-log-dirs", "", c -> new KafkaLogDirs(c, admins))
                 .add("kafka-reassign-partitions", "", c -> new KafkaReassignPartitions(c, admins))

@@ -73,7 +73,12 @@ final class Explanation {
         return switch (error) {
             case INVALID_REPLICATION_FACTOR ->
                 "\nA topic cannot have more replicas than the cluster has brokers: --replication-factor";
-            case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> "\nAsk an administrator for access";
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED -> "\nAsk an administrator for access";
+            case SECURITY_DISABLED ->
+                "\nStart the brokers with authorizer.class.name=kafka.security.authorizer.AclAuthorizer";
             case REQUEST_TIMED_OUT -> "\nThe request may have succeeded nevertheless: check before you repeat it";
             default -> "";
         };

@@ -15,7 +15,7 @@ public final class TopicFinder {
     /**
      * The topic of this name.
      *
-     * @throws Failure if it does not exist
+     * @throws Failure if it does not exist, or this client may not describe it
      */
     public static TopicDescription find(Admin admin, String name) {
         List<TopicDescription> topics = ClusterOptions.await(admin.topics());
@@ -23,10 +23,13 @@ public final class TopicFinder {
                 .filter(topic -> topic.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> missing(
-                        name, topics.stream().map(TopicDescription::name).toList()));
+                        admin, name, topics.stream().map(TopicDescription::name).toList()));
     }
 
-    private static Failure missing(String name, List<String> names) {
+    private static Failure missing(Admin admin, String name, List<String> names) {
+        if (!ClusterOptions.await(admin.mayDescribe(name))) {
+            return new Failure("not authorised for topic " + name + "\nAsk an administrator for access");
+        }
         return new Failure("there is no topic " + name
                 + Spelling.nearest(name, names, MAX_TYPOS)
                         .map(near -> "; did you mean " + near + "?")

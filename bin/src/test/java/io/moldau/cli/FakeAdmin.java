@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.admin.AclAdmin;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription;
@@ -36,6 +37,7 @@ public final class FakeAdmin implements Admin {
     public final Map<String, TopicDescription> topics = new TreeMap<>();
     public final List<BrokerDescription> brokers =
             new ArrayList<>(List.of(new BrokerDescription(1, "here", 9092, null)));
+    public final FakeAcls acls = new FakeAcls();
     public final FakeConfigs configs = new FakeConfigs();
     private final FakeQuotas quotas = new FakeQuotas();
     public final FakePartitions partitions = new FakePartitions(topics);
@@ -97,6 +99,16 @@ public final class FakeAdmin implements Admin {
     @Override
     public CompletableFuture<Void> addPartitions(String topic, int total, List<List<Integer>> assignment) {
         return result(() -> topic(topic, total));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayDescribe(String topic) {
+        return CompletableFuture.completedFuture(!topic.equals("denied"));
+    }
+
+    @Override
+    public AclAdmin acls() {
+        return acls;
     }
 
     @Override

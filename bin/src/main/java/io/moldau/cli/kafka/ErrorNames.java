@@ -12,13 +12,22 @@ final class ErrorNames {
 
     /** The exceptions that are not named after their error. */
     private static final Map<ErrorCode, String> OTHERS = Map.of(
-            ErrorCode.REQUEST_TIMED_OUT, "Timeout",
-            ErrorCode.TOPIC_ALREADY_EXISTS, "TopicExists",
-            ErrorCode.INVALID_CONFIG, "InvalidConfiguration",
-            ErrorCode.NON_EMPTY_GROUP, "GroupNotEmpty",
-            ErrorCode.TOPIC_AUTHORIZATION_FAILED, "TopicAuthorization",
-            ErrorCode.GROUP_AUTHORIZATION_FAILED, "GroupAuthorization",
-            ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "ClusterAuthorization");
+            ErrorCode.REQUEST_TIMED_OUT,
+            "Timeout",
+            ErrorCode.TOPIC_ALREADY_EXISTS,
+            "TopicExists",
+            ErrorCode.INVALID_CONFIG,
+            "InvalidConfiguration",
+            ErrorCode.NON_EMPTY_GROUP,
+            "GroupNotEmpty",
+            ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+            "TransactionalIdAuthorization",
+            ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+            "TopicAuthorization",
+            ErrorCode.GROUP_AUTHORIZATION_FAILED,
+            "GroupAuthorization",
+            ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+            "ClusterAuthorization");
 
     private ErrorNames() {}
 
