@@ -141,4 +141,9 @@ public final class SimNetwork {
     private void each(Consumer<SimConnection> action) {
         List.copyOf(connections).forEach(action);
     }
+
+    /** The IP address of a machine, as ACLs name it. */
+    public String address(String name) {
+        return host(name).socket(0).getAddress().getHostAddress();
+    }
 }

@@ -374,4 +374,16 @@ class FetchPlanTest {
         Arrays.fill(results, ReadResult.failed(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(answer(plan, results).responses()).hasSize(1 << 17);
     }
+
+    @Test
+    void anotherPrincipalCanNeitherContinueNorEndASession() {
+        int id = open(0);
+        Principal eve = Principal.user("eve");
+
+        assertThat(FetchPlan.of(sessions, NAMES, eve, false, request(id, 1)).error())
+                .isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(partitions(FetchPlan.of(sessions, NAMES, eve, false, request(id, -1))))
+                .isEmpty();
+        assertThat(partitions(plan(request(id, 1)))).containsExactly(0);
+    }
 }

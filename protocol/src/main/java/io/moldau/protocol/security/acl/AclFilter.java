@@ -20,6 +20,11 @@ public record AclFilter(
         return new AclFilter(type, name, patternType, null, null, AclOperation.ANY, PermissionType.ANY);
     }
 
+    /** Selects all entries of a pattern, whose type may be one for filters. */
+    public static AclFilter of(ResourcePattern pattern) {
+        return of(pattern.type(), pattern.name(), pattern.patternType());
+    }
+
     /** Selects one ACL. */
     public static AclFilter of(AclBinding acl) {
         ResourcePattern pattern = acl.pattern();

@@ -12,6 +12,10 @@ public record ResourcePattern(ResourceType type, String name, PatternType patter
     /** The name of the one resource of type {@link ResourceType#CLUSTER}. */
     public static final String CLUSTER_NAME = "kafka-cluster";
 
+    /** The pattern of the cluster. */
+    public static final ResourcePattern CLUSTER =
+            new ResourcePattern(ResourceType.CLUSTER, CLUSTER_NAME, PatternType.LITERAL);
+
     private static final Comparator<ResourcePattern> ORDER = Comparator.comparing(ResourcePattern::type)
             .thenComparing(ResourcePattern::name)
             .thenComparing(ResourcePattern::patternType);
