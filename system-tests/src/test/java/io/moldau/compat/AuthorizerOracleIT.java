@@ -10,6 +10,7 @@ import io.moldau.config.AuthorizerConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.store.AclNode;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.process.Limits;
 import io.moldau.protocol.runtime.Loop;
@@ -64,9 +65,10 @@ class AuthorizerOracleIT {
     @ValueSource(booleans = {false, true})
     void decidesAsKafkaDoes(boolean open, @TempDir Path directory) throws Exception {
         System.out.println("-Dacl.seed=" + seed);
-        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, 0);
+        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, 0, false);
                 NettyLoopGroup loops = new NettyLoopGroup("acl", 1, (where, cause) -> cause.printStackTrace());
-                ZkMetadataStore store = new ZkMetadataStore(loops.loops().get(0), server.address(), 60_000, 60_000);
+                ZkMetadataStore store = new ZkMetadataStore(
+                        loops.loops().get(0), ZkEnsemble.embedded(server.address()), 60_000, 60_000);
                 KafkaAuthorizer kafka = new KafkaAuthorizer(Map.of(
                         "zookeeper.connect",
                         server.address().servers(),

@@ -51,17 +51,26 @@ final class KafkaAuthorizer implements AutoCloseable {
             }
         }
         // The test's class path may have some of the broker's jars without their dependencies.
-ClassLoader shared = new ClassLoader(getClass().getClassLoader()) {
-@Override
-protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-if (name.startsWith("org.apache.kafka.coordinator.")) { throw new ClassNotFoundException(name); }
-return super.loadClass(name, resolve); }};
-authorizer = (Authorizer)
-                new URLClassLoader(jars.toArray(URL[]::new), shared)
-                        .loadClass("kafka.security.authorizer.AclAuthorizer")
-                        .getConstructor()
-                        .newInstance();
-        authorizer.configure(settings);
+        ClassLoader shared = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (name.startsWith("org.apache.kafka.coordinator.")) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.loadClass(name, resolve);
+            }
+        };
+        ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), shared);
+        authorizer = (Authorizer) loader.loadClass("kafka.security.authorizer.AclAuthorizer")
+                .getConstructor()
+                .newInstance();
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            authorizer.configure(settings);
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
     }
 
     void add(List<AclFilter> acls) {

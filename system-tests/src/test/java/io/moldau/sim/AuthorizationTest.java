@@ -89,7 +89,7 @@ class AuthorizationTest {
         AuthorizingCluster shared = inUse();
         Map<ApiKey, List<Integer>> offered = offered(shared);
         assertThat(rows.stream().map(Row::api).collect(Collectors.toSet())).containsAll(offered.keySet());
-assertThat(offered).containsKey(ApiKey.DESCRIBE_BROKER);
+        assertThat(offered).containsKey(ApiKey.DESCRIBE_BROKER);
         return rows.stream()
                 .map(row -> DynamicTest.dynamicTest(row.api() + " " + row.settings(), () -> {
                     assertThat(Stream.of(Permission.values())
@@ -182,6 +182,23 @@ assertThat(offered).containsKey(ApiKey.DESCRIBE_BROKER);
                                 .replace("=u,", "=t,")
                                 .replace("=u]", "=t]"))
                         .isEqualTo(cluster.ask(row.api(), version, ""));
+            }
+        }
+    }
+
+    @Test
+    void aDeniedTopicFailsOnlyItsPartOfARequest() throws IOException {
+        AuthorizingCluster cluster = inUse();
+        Map<ApiKey, List<Integer>> offered = offered(cluster);
+        cluster.allowAllBut(Permission.CLUSTER_ACTION, Permission.CREATE_IN_CLUSTER);
+        for (Row row : rows()) {
+            if (row.needed().contains("TOPIC") && row.api() != ApiKey.INIT_PRODUCER_ID) {
+                int version = offered.getOrDefault(row.api(), List.of()).get(0);
+                AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? new AuthorizingCluster(1) : cluster;
+                assertThat(asked.ask(row.api(), version, "also=u"))
+                        .containsOnlyOnce("Code=" + TOPIC_DENIED.code())
+                        .containsPattern("=u\\b")
+                        .containsPattern("=t\\b");
             }
         }
     }

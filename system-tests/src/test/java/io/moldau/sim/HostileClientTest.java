@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.sim.hostile.HostileClient;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -63,7 +64,12 @@ class HostileClientTest {
     private static World worldWithOneBroker(long seed) {
         World world = new World(seed);
         world.timeline().afterEachEvent(() -> {}); // a client that may delete records can break the invariants
-        world.addBrokers(1, SEPARATE_LISTENERS);
+        Map<String, String> settings = new HashMap<>(SEPARATE_LISTENERS);
+        if (seed % 3 == 0) {
+            settings.put("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer");
+            settings.put("allow.everyone.if.no.acl.found", Boolean.toString(seed % 2 == 1));
+        }
+        world.addBrokers(1, settings);
         world.runUntil(() -> world.broker(1).broker() != null, 60_000, "the broker serves");
         return world;
     }

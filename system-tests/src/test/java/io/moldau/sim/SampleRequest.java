@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,13 @@ final class SampleRequest {
     /** The fields that the version lacks. */
     private final Set<String> missing = new HashSet<>();
 
+    private String topic = "t";
+
     private SampleRequest() {}
 
-    /** @param settings such as {@code acks=0 topics=null}; {@code none} is an empty list */
+    /**
+     * @param settings such as {@code acks=0 topics=null}; {@code none} is an empty list; {@code also=u} adds a topic
+     */
     static ApiMessage of(ApiKey api, int version, String settings) {
         SampleRequest sample = new SampleRequest();
         Pattern.compile("(\\w+)=(\\S+)")
@@ -81,6 +86,14 @@ final class SampleRequest {
             Object element = "none".equals(given) || field.endsWith("Filter") || field.endsWith("Filters")
                     ? null
                     : value(list.getActualTypeArguments()[0], field);
+            if (element != null
+                    && values.containsKey("also")
+                    && field.matches("(v3AndBelowT|t)opic(s|Data|Names)|resources")) {
+                topic = values.get("also");
+                Object second = Objects.requireNonNull(value(list.getActualTypeArguments()[0], field));
+                topic = "t";
+                return List.of(second, element);
+            }
             return element == null ? List.of() : List.of(element);
         } else if (type == Records.class) {
             RecordBatch batch = "transactional".equals(given) ? Batches.inTransaction(1, 7, 0, 0) : Batches.of(1, 0);
@@ -88,7 +101,7 @@ final class SampleRequest {
         } else if (given != null) {
             return parse(type, given);
         } else if (type == String.class) {
-            return field.contains("ransactionalId") ? "x" : field.matches("group.*|key|coordinatorKeys") ? "g" : "t";
+            return field.contains("ransactionalId") ? "x" : field.matches("group.*|key|coordinatorKeys") ? "g" : topic;
         } else if (type == Integer.class) {
             return 0;
         }

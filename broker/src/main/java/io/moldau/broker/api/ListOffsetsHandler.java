@@ -86,7 +86,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                                 request.header().apiVersion())));
             }
         }
-        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
+        // Kafka requires Describe of followers too: with ClusterAction alone, one that is out of range stays there.
+        boolean isFollower = body.replicaId() >= 0 && request.access().allowsQuietly(Permission.CLUSTER_ACTION);
+        Set<String> denied = isFollower
+                ? Set.of()
+                : request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
         var queries = new PartitionCalls<Query, ListOffsetsPartitionResponse>(
                 denied, ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
         Consumer<List<ListOffsetsPartitionResponse>> respond = answers -> request.respond(response(body, answers));
