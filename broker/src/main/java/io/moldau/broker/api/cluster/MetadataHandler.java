@@ -121,11 +121,16 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         for (MetadataRequestTopic topic : requested) {
             // Describes each topic once, however often the request names it: the description may be a thousand times as
             // long as the name.
-            if (topic.name() == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
+            if (nameOf(topic) == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
                 answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, quotas));
             }
         }
         return answers;
+    }
+
+    /** Null for a topic that is requested by its id, beside which Kafka's Java client sends an empty name. */
+    private static @Nullable String nameOf(MetadataRequestTopic requested) {
+        return requested.topicId().equals(Uuid.ZERO) ? requested.name() : null;
     }
 
     private MetadataResponseTopic topic(
@@ -136,9 +141,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             boolean mayCreate,
             Access access,
             RequestQuotas quotas) {
-        String name = requested.name();
-        boolean byId = name == null || !requested.topicId().equals(Uuid.ZERO);
-        if (byId && version < FIRST_VERSION_BY_ID) {
+        String name = nameOf(requested);
+        if (name == null && version < FIRST_VERSION_BY_ID) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "requests can name topics by id only from version 12 on");
         }
         TopicMetadata topic = name == null ? image.topic(requested.topicId()) : image.topic(name);

@@ -25,6 +25,7 @@ import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,20 @@ class OddRequestsTest {
                         .toList())
                 .build();
         return served.ask(request, MetadataResponse.class).response().topics();
+    }
+
+    /** Kafka's Java client sends an empty name beside each id, not null. */
+    @Test
+    void topicsAreDescribedByTheirIds() {
+        MetadataRequest request = MetadataRequest.builder()
+                .topics(Stream.of("a", "b")
+                        .map(name -> new MetadataRequestTopic(
+                                create(name).topics().get(0).topicId(), ""))
+                        .toList())
+                .build();
+        assertThat(served.ask(request, MetadataResponse.class).response().topics())
+                .extracting(topic -> topic.name())
+                .containsExactly("a", "b");
     }
 
     @Test
