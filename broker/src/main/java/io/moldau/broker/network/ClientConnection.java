@@ -290,7 +290,7 @@ final class ClientConnection implements ConnectionHandler {
 
     private void updateReading() {
         if (connection != null) {
-            if (throttle.isMuted()) {
+            if (throttle.isMuted() || unanswered.hasProduced()) {
                 connection.allowHalfClosure();
             }
             reading = !draining

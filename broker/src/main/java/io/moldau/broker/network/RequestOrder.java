@@ -1,6 +1,7 @@
 package io.moldau.broker.network;
 
 import io.moldau.broker.quota.ConnectionThrottle;
+import io.moldau.protocol.api.ApiKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -38,6 +39,8 @@ final class RequestOrder {
      */
     private boolean beginning;
 
+    private boolean produced;
+
     RequestOrder(RequestHandler handler, ConnectionThrottle throttle) {
         this.throttle = throttle;
         this.handler = handler;
@@ -63,8 +66,14 @@ final class RequestOrder {
         return false;
     }
 
+    /** Whether the client has ever sent Produce. */
+    boolean hasProduced() {
+        return produced;
+    }
+
     /** Adds the next request, which begins now or later. */
     void add(Request request) {
+        produced |= request.header().apiKey() == ApiKey.PRODUCE;
         queued.add(request);
         beginNext();
     }

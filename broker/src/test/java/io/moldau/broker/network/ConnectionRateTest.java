@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.quota.StoredQuotas;
 import io.moldau.config.QuotaEntity;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.runtime.ManualScheduler;
 import java.io.IOException;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Quotas and the limits on new connections, on real sockets. The broker's clock stands still, so no token returns. */
 class ConnectionRateTest {
@@ -73,6 +76,35 @@ class ConnectionRateTest {
             }
             RawClient.await(() -> handled.get() > 0 && broker.server().connectionCount() == 0);
             assertThat(handled).hasValue(105);
+        }
+    }
+
+    /** The broker stops reading at its limit of unanswered requests, or while the last request waits for its turn. */
+    @ParameterizedTest
+    @CsvSource({"true, 200", "false, 2"})
+    void aProducerThatClosesBeforeASlowAppendEndsLosesNoRequest(boolean pipelined, int requests) throws IOException {
+        AtomicInteger handled = new AtomicInteger();
+        RequestHandler slow = new RequestHandler() {
+            @Override
+            public void handle(Request request) {
+                handled.incrementAndGet();
+                request.loop().schedule(50, request::respondNothing);
+            }
+
+            @Override
+            public boolean isPipelined(ApiKey api) {
+                return pipelined;
+            }
+        };
+        try (TestBroker broker = new TestBroker(slow, Map.of())) {
+            try (RawClient client = new RawClient(broker.port())) {
+                for (int i = 0; i < requests; i++) {
+                    client.produce(i);
+                }
+                client.flush();
+            }
+            RawClient.await(() -> handled.get() > 0 && broker.server().connectionCount() == 0);
+            assertThat(handled).hasValue(requests);
         }
     }
 

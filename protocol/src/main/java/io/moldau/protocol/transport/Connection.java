@@ -49,7 +49,8 @@ public interface Connection {
 
     /**
      * From now on, if the peer closes its end while reading is off, the connection stays open until the handler has
-     * received the frames sent before. A producer with {@code acks=0} closes as soon as its kernel has the last one.
+     * received the frames sent before and reads again. A producer with {@code acks=0} closes as soon as its kernel has
+     * the last one.
      */
     default void allowHalfClosure() {}
 

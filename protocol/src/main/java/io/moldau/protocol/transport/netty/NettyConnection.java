@@ -45,6 +45,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean reading = true;
     private boolean waitingForBudget;
     private boolean decoding;
+    private boolean halfClosureAllowed;
     private boolean peerClosed;
     private boolean flushPending;
     private boolean ended;
@@ -172,7 +173,10 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     @Override
     public void allowHalfClosure() {
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        if (!halfClosureAllowed) {
+            halfClosureAllowed = true;
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        }
     }
 
     @Override
@@ -220,7 +224,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         } finally {
             decoding = false;
         }
-        if (peerClosed && !decoder.hasInput()) {
+        if (peerClosed && reading && !decoder.hasInput()) {
             end(null);
         }
         updateAutoRead();
