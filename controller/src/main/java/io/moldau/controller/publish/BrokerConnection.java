@@ -3,8 +3,10 @@ package io.moldau.controller.publish;
 import io.moldau.config.HostPort;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.publish.Outbox.PendingRequest;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.ConnectionRefusedException;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
@@ -12,6 +14,7 @@ import io.moldau.protocol.transport.client.ReconnectingChannel;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,9 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
     /** How soon the next attempt follows one that failed. */
     static final long RETRY_MS = 100;
 
+    /** How soon a request is repeated that the broker's ACLs have denied. */
+    static final long DENIED_RETRY_MS = 1_000;
+
     private static final long NANOS_PER_MICRO = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConnection.class);
@@ -34,6 +40,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
     private final BrokerRegistration broker;
     private final int requestTimeoutMs;
     private final Clock clock;
+    private final Loop loop;
     private final Consumer<BrokerRegistration> onRefused;
     private final ChannelMetrics.Requests counted;
     private final Outbox outbox = new Outbox();
@@ -51,6 +58,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         this.broker = broker;
         this.requestTimeoutMs = dialer.options().requestTimeoutMs();
         this.clock = dialer.clock();
+        this.loop = dialer.loop();
         this.onRefused = onRefused;
         this.counted = counted;
         this.channel = new ReconnectingChannel(
@@ -112,12 +120,36 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
 
         @Override
         public void onResponse(ApiMessage response, int version) {
+            if (isDenied(response)) {
+                repeatLater();
+                return;
+            }
             busy = false;
             if (!closed) {
                 counted.queueing().record(waitedNs / NANOS_PER_MICRO);
                 pending.answer(response);
                 sendNext();
             }
+        }
+
+        private static boolean isDenied(ApiMessage response) {
+            IntStream.Builder errors = IntStream.builder();
+            response.errorCodes(errors);
+            return errors.build().anyMatch(error -> error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
+        }
+
+        /** Later requests carry only later changes: without this one, the broker would keep old roles for good. */
+        private void repeatLater() {
+            LOG.warn(
+                    "broker {} denies {}; the controller's principal needs ClusterAction on the cluster",
+                    broker.id(),
+                    pending.request().apiKey().apiName());
+            outbox.putBack(pending);
+            counted.setWaiting(outbox.size());
+            loop.schedule(DENIED_RETRY_MS, () -> {
+                busy = false;
+                sendNext();
+            });
         }
 
         @Override

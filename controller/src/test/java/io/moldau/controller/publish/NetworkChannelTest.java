@@ -7,6 +7,7 @@ import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
@@ -126,6 +127,21 @@ class NetworkChannelTest {
         assertThat(received()).containsExactly(1, 1);
         answer(1);
         assertThat(received()).containsExactly(1, 1, 2);
+    }
+
+    @Test
+    void aRequestIsRepeatedUntilTheAclsOfItsBrokerAllowIt() {
+        broker.on(
+                ApiKey.UPDATE_METADATA,
+                (request, header) -> new UpdateMetadataResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
+        connect(registration(1));
+        send(1);
+        send(2);
+        keepAnswersBack();
+        scheduler.advance(BrokerConnection.DENIED_RETRY_MS);
+        answer(1);
+        assertThat(received()).containsExactly(1, 1, 2);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
