@@ -79,6 +79,7 @@ final class Startup {
     private CompletableFuture<Broker> create(int brokerId, String clusterId) {
         StoredConfigs stored = new StoredConfigs(ports.home());
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
+        stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return Steps.<Boolean>call(done -> membership.follow(feed, () -> done.accept(true, null)))
                 .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)

@@ -149,7 +149,9 @@ public final class ChangeNotifications implements Feed {
         watched = true;
         store.children(directory, watches ? () -> onNotified(current) : MetadataStore.NO_WATCH, names -> {
             if (current == session) {
-                watched = names.isDone() || !watches;
+                if (watches && !names.isDone()) {
+                    watched = false;
+                }
                 listed.accept(names);
             }
         });

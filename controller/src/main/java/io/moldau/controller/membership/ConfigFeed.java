@@ -69,6 +69,14 @@ public final class ConfigFeed implements Feed {
         repeatReads();
     }
 
+    /**
+     * Notes an entity whose settings this broker has applied from its own write. If the session ends before the
+     * notification is read, the next session still finds out whether they were deleted meanwhile.
+     */
+    public void track(ConfigEntity entity) {
+        known.add(entity);
+    }
+
     private void readChanged(byte[] notification, Consumer<Outcome<Boolean>> done) {
         read(ConfigChangeNode.decode(notification).stream().toList(), done);
     }

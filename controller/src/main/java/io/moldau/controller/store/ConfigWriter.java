@@ -67,7 +67,9 @@ public final class ConfigWriter {
                     createParents(entity);
                     attempt(entity, change, done, attemptsLeft - 1);
                 } else if (ofClients && written.isDone() && after.isEmpty()) {
-                    deleteIfEmpty(entity, () -> done.accept(Outcome.done(after)));
+                    // The caller applies the result, so it must not arrive after that of a later change.
+                    deleteIfEmpty(entity);
+                    done.accept(Outcome.done(after));
                 } else {
                     done.accept(written.map(results -> after));
                 }
@@ -87,21 +89,19 @@ public final class ConfigWriter {
      * Deletes a node without settings and children, then its parents likewise: clients come and go, and their nodes
      * must not accumulate. A node that stays after a failure means the same as none.
      */
-    private void deleteIfEmpty(ConfigEntity entity, Runnable done) {
+    private void deleteIfEmpty(ConfigEntity entity) {
         String path = StorePaths.config(entity);
         store.read(path, read -> {
             Outcome<Optional<StoredNode>> empty = read.map(node ->
                     node.filter(n -> ConfigNode.decode(entity.path(), n.data()).isEmpty()));
             if (!empty.isDone() || empty.value().isEmpty()) {
-                done.run();
+
                 return;
             }
             StoreOp delete = new StoreOp.Delete(path, empty.value().get().version());
             store.commit(
                     List.of(delete),
-                    deleted -> parent(entity)
-                            .filter(parent -> deleted.isDone())
-                            .ifPresentOrElse(parent -> deleteIfEmpty(parent, done), done));
+                    deleted -> parent(entity).filter(parent -> deleted.isDone()).ifPresent(this::deleteIfEmpty));
         });
     }
 

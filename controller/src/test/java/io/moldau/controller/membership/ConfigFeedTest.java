@@ -3,6 +3,7 @@ package io.moldau.controller.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.store.ConfigChangeNode;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.Outcome;
@@ -81,7 +82,7 @@ class ConfigFeedTest extends StoreFixture {
             Map<String, String> config = Map.of("a", Integer.toString(step));
             List<Outcome<Map<String, String>>> changed = new ArrayList<>();
             loop.call(() -> new ConfigWriter(other).change(topic, before -> config, changed::add));
-            breakAfter(step);
+            after(step, store::suspend);
             scheduler.runReady();
             assertThat(changed).hasSize(1);
             store.resume();
@@ -131,12 +132,12 @@ class ConfigFeedTest extends StoreFixture {
         assertThat(seen).containsEntry(topic, Optional.of(Map.of("retention.ms", "-1")));
     }
 
-    private void breakAfter(int steps) {
+    private void after(int steps, Runnable task) {
         loop.execute(() -> {
             if (steps == 0) {
-                store.suspend();
+                task.run();
             } else {
-                breakAfter(steps - 1);
+                after(steps - 1, task);
             }
         });
     }
@@ -157,13 +158,7 @@ class ConfigFeedTest extends StoreFixture {
     }
 
     private void changeAfter(int steps, ConfigEntity entity, Map<String, String> config) {
-        loop.execute(() -> {
-            if (steps == 0) {
-                new ConfigWriter(other).change(entity, before -> config, done -> {});
-            } else {
-                changeAfter(steps - 1, entity, config);
-            }
-        });
+        after(steps, () -> new ConfigWriter(other).change(entity, before -> config, done -> {}));
     }
 
     @Test
@@ -179,6 +174,59 @@ class ConfigFeedTest extends StoreFixture {
         scheduler.runReady();
         start(feed);
         assertThat(seen).containsEntry(topic, Optional.empty());
+    }
+
+    /** A broker applies the result of its own write, which must not replace a later change that its feed has read. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void aRemovalDoesNotHideTheNextChange(int steps) {
+        ConfigEntity client = new ConfigEntity(ConfigEntity.Kind.USERS, "alice/clients/app");
+        change(client, Map.of("a", "1"));
+        Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();
+        start(new ConfigFeed(store, seen::put));
+        List<Map<String, String>> results = new ArrayList<>();
+        loop.call(() ->
+                new ConfigWriter(store).change(client, before -> Map.of(), removed -> results.add(removed.value())));
+        after(
+                steps,
+                () -> new ConfigWriter(store)
+                        .change(client, before -> Map.of("a", "2"), set -> results.add(set.value())));
+        scheduler.runReady();
+        assertThat(results).containsExactly(Map.of(), Map.of("a", "2"));
+        assertThat(seen).containsEntry(client, Optional.of(Map.of("a", "2")));
+    }
+
+    @Test
+    void changesAreFollowedAfterAConnectionThatBreaksRepeatedly() {
+        ConfigEntity user = ConfigEntity.user("alice");
+        Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();
+        ConfigFeed feed = new ConfigFeed(store, seen::put);
+        start(feed);
+        Runnable notify = () -> other.commit(List.of(ConfigChangeNode.notification(user)), done -> {});
+        // Two listings fail one after the other, of which only the first was to set the watch.
+        loop.call(notify);
+        loop.execute(() -> {
+            after(0, store::suspend);
+            after(1, feed::resume);
+            notify.run();
+        });
+        scheduler.runReady();
+        store.resume();
+        loop.call(feed::resume);
+        scheduler.runReady();
+        change(user, Map.of("a", "1"));
+        assertThat(seen).containsEntry(user, Optional.of(Map.of("a", "1")));
+    }
+
+    /** The broker has applied its own write, but has lost its session before it read the notification. */
+    @Test
+    void settingsThatTheFeedNeverReadAreReportedAsDeleted() {
+        ConfigEntity user = ConfigEntity.user("alice");
+        Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();
+        ConfigFeed feed = new ConfigFeed(store, seen::put);
+        feed.track(user);
+        start(feed);
+        assertThat(seen).containsEntry(user, Optional.empty());
     }
 
     @Test
