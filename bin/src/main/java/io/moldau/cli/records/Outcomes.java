@@ -5,6 +5,7 @@ import io.moldau.cli.records.RecordWriter.Stored;
 import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,8 +81,8 @@ final class Outcomes {
         if (stored == null) {
             // Prints only the first error: when a broker fails, thousands of records have the same one.
             if (failed.getAndIncrement() == 0) {
-                err.println(
-                        "moldau: a record was not stored: " + (failure == null ? "cancelled" : failure.getMessage()));
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                err.println("moldau: a record was not stored: " + (cause == null ? "cancelled" : cause.getMessage()));
             }
             return;
         }
