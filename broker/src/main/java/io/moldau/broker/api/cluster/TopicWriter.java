@@ -6,6 +6,7 @@ import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.ReplicaPlacement;
 import io.moldau.controller.policy.TopicNames;
+import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.ConfigChangeNode;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.MetadataStore;
@@ -68,14 +69,20 @@ public final class TopicWriter {
         ConfigEntity entity = ConfigEntity.topic(topic.name());
         String path = StorePaths.config(entity);
         byte[] settings = ConfigNode.encode(topic.configs());
-        store.read(path, leftOver -> {
+        String mark = StorePaths.deletion(topic.name());
+        BulkRead.nodes(store, List.of(path, mark), leftOver -> {
             if (!leftOver.isDone()) {
                 done.accept(leftOver);
                 return;
             }
+            if (leftOver.value().containsKey(mark)) {
+                // A controller removes the mark last. If it fails before that, its successor deletes the new topic.
+                done.accept(Outcome.refused(StoreError.NODE_EXISTS, mark));
+                return;
+            }
             store.commit(
                     List.of(
-                            leftOver.value().isPresent()
+                            leftOver.value().containsKey(path)
                                     ? StoreOp.set(path, settings, StoreOp.ANY_VERSION)
                                     : StoreOp.create(path, settings),
                             ConfigChangeNode.notification(entity),
