@@ -73,11 +73,19 @@ public final class SslPrincipalRules {
                 });
     }
 
-    /** The user by the first rule that matches the subject in the form of RFC 2253; empty if none does. */
+    /**
+     * The user by the first rule that matches the subject in the form of RFC 2253; empty if none does, or if the
+     * subject is too long for a rule.
+     */
     public Optional<Principal> map(X500Principal subject) {
-        return rules.stream()
-                .flatMap(rule -> rule.apply(subject.getName()).stream())
-                .findFirst()
-                .map(Principal::user);
+        try {
+            return rules.stream()
+                    .flatMap(rule -> rule.apply(subject.getName()).stream())
+                    .findFirst()
+                    .map(Principal::user);
+        } catch (StackOverflowError e) {
+            // The JDK recurses for each repetition of a group. A later rule must not name this client instead.
+            return Optional.empty();
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,13 @@ class SslPrincipalRulesTest {
                     .as(subject)
                     .isEqualTo(byKafka(rules, name));
         }
+    }
+
+    @Test
+    void aSubjectThatOverflowsTheStackOfARuleHasNoUser() {
+        SslPrincipalRules rules = new SslPrincipalRules("RULE:CN=((?:a|bc)+)/$1/,DEFAULT");
+
+        assertThat(rules.map(new X500Principal("CN=" + "a".repeat(200_000)))).isEmpty();
     }
 
     private static Optional<String> byKafka(String rules, X500Principal subject) {
