@@ -68,7 +68,8 @@ final class Authenticator implements RequestHandler {
             return;
         }
         if (security.protocol().hasSasl()) {
-            sasl = new SaslSession(security, opened, listener.clock(), this::onAuthenticated, this::onRefused, resume);
+            sasl = new SaslSession(
+                    security, opened, this::budget, listener.clock(), this::onAuthenticated, this::onRefused, resume);
         }
         opened.limitFrames(security.limits().maxFrameBytes(), listener.unauthenticated());
         listener.unauthenticated().add(peer.getAddress(), displace);

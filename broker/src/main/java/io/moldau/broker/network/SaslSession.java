@@ -15,11 +15,14 @@ import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.ServerMechanism;
 import io.moldau.protocol.security.ServerMechanism.Step;
 import io.moldau.protocol.transport.Connection;
+import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.wire.InvalidFrameException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +52,7 @@ final class SaslSession {
 
     private final ListenerSecurity security;
     private final Connection connection;
+    private final Supplier<FrameBudget> budget;
     private final Clock clock;
     private final Consumer<Identity> onAuthenticated;
     private final Consumer<AuthenticationException> onRefused;
@@ -62,12 +66,14 @@ final class SaslSession {
     SaslSession(
             ListenerSecurity security,
             Connection connection,
+            Supplier<FrameBudget> budget,
             Clock clock,
             Consumer<Identity> onAuthenticated,
             Consumer<AuthenticationException> onRefused,
             Runnable onRawAnswer) {
         this.security = security;
         this.connection = connection;
+        this.budget = budget;
         this.clock = clock;
         this.onAuthenticated = onAuthenticated;
         this.onRefused = onRefused;
@@ -177,7 +183,14 @@ final class SaslSession {
 
     private void evaluate(Exchanging exchanging, byte[] message, Consumer<SaslAuthenticateResponse> respond) {
         state = new Evaluating();
+        // The message waits for a thread after its frame is released, even if its connection ends.
+        FrameBudget memory = budget.get();
+        if (!memory.reserve(message.length, message.length)) {
+            closeUnchecked(new RejectedExecutionException("too many large messages wait"));
+            return;
+        }
         BiConsumer<@Nullable Step, @Nullable Throwable> done = (step, error) -> {
+            memory.release(message.length);
             if (state instanceof Closed) {
                 return;
             }
@@ -186,12 +199,16 @@ final class SaslSession {
             } else if (error instanceof AuthenticationException refusal) {
                 refuse(ErrorCode.SASL_AUTHENTICATION_FAILED, refusal, respond);
             } else {
-                // Not the fault of the credentials: a client gives up after a refusal, but not after a lost connection.
-                onRefused.accept(new AuthenticationException("the broker cannot check the credentials now", error));
-                connection.close();
+                closeUnchecked(error);
             }
         };
         exchanging.mechanism().threads().run(() -> exchanging.exchange().evaluate(message), connection.loop(), done);
+    }
+
+    /** Not the fault of the credentials: a client gives up after a refusal, but not after a lost connection. */
+    private void closeUnchecked(@Nullable Throwable cause) {
+        onRefused.accept(new AuthenticationException("the broker cannot check the credentials now", cause));
+        connection.close();
     }
 
     private void onStep(Exchanging exchanging, Step step, Consumer<SaslAuthenticateResponse> respond) {

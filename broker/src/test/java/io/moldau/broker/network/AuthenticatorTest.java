@@ -251,6 +251,22 @@ class AuthenticatorTest {
     }
 
     @Test
+    void messagesThatWaitForTheirCheckCountAsMemory() {
+        String large = "x".repeat(FakeSasl.LIMITS.maxFrameBytes() * 2 / 3);
+        scheduler.delayBackground(50);
+
+        new Peer().login(large);
+        new Peer().login(large);
+        assertThat(server.connectionCount()).isOne();
+        new Peer().login("alice").send(METADATA, 1);
+        scheduler.advance(1_000);
+
+        assertThat(served).containsExactly("alice");
+        new Peer().login(large);
+        assertThat(server.connectionCount()).as("the memory is free again").isEqualTo(2);
+    }
+
+    @Test
     void largeFramesOfAFloodLeaveRoomForCredentials() {
         var memory = new UnauthenticatedConnections(scheduler.clock(), 0, 100_000);
 
