@@ -46,7 +46,6 @@ final class ListenerCertificates implements Supplier<TlsContext> {
         this.clock = clock;
         this.current = TlsContext.load(SslConfig.ofListener(broker, listener), files);
         requireUsable(current);
-        log(current);
     }
 
     @Override
@@ -60,7 +59,7 @@ final class ListenerCertificates implements Supplier<TlsContext> {
             TlsContext next = verified(broker);
             if (next != current) {
                 current = next;
-                log(next);
+                log();
             }
             problems = List.of();
         } catch (ConfigException e) {
@@ -109,6 +108,11 @@ final class ListenerCertificates implements Supplier<TlsContext> {
                 !context.certificates().isEmpty(),
                 "there is no private key; set ssl.keystore.location, or ssl.keystore.key");
         require(!context.trustsNoClient(), "ssl.client.auth asks for certificates, and the trust store has none");
+        require(
+                !isInterBroker
+                        || context.certificates().stream().anyMatch(this::isValidNow)
+                        || context.refusalOf(context).isEmpty(),
+                "the certificate has expired, or is not valid yet");
         requireTrust(context, context);
     }
 
@@ -157,8 +161,9 @@ final class ListenerCertificates implements Supplier<TlsContext> {
         return names;
     }
 
-    private void log(TlsContext context) {
-        for (X509Certificate certificate : context.certificates()) {
+    /** Logs the certificates that the listener presents. */
+    void log() {
+        for (X509Certificate certificate : current.certificates()) {
             LOG.atLevel(isValidNow(certificate) ? Level.INFO : Level.WARN)
                     .log(
                             "listener {} presents the certificate {} of {}, valid from {} to {}",

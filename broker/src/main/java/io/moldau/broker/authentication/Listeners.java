@@ -16,9 +16,11 @@ import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.SecurityPort;
 import io.moldau.protocol.security.SslPrincipalRules;
 import io.moldau.protocol.security.Tls;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,9 @@ public final class Listeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
+    private final ScramCredentials credentials;
     private final SecurityPort port;
+    private final Clock clock;
     private final Map<String, ListenerSecurity> listeners = new HashMap<>();
     private final Map<Endpoint, ListenerCertificates> certificates = new LinkedHashMap<>();
     private ClientSecurity interBroker = ClientSecurity.PLAINTEXT;
@@ -48,25 +52,40 @@ public final class Listeners {
     /**
      * Loads stores and credentials. Blocks.
      *
-     * @throws ConfigException that names the listener and its problem
+     * @throws ConfigException that names each listener with a problem
      */
     public Listeners(BrokerConfig config, ScramCredentials credentials, SecurityPort port, Clock clock) {
+        this.credentials = credentials;
         this.port = port;
+        this.clock = clock;
         this.encrypted = config;
         this.decrypted = decrypt(config);
         decrypted.requireSupported();
+        List<String> problems = new ArrayList<>();
         for (Endpoint endpoint : config.network().listeners()) {
             if (endpoint.security() != SecurityProtocol.PLAINTEXT) {
                 boolean isInterBroker =
                         endpoint.listener().equals(config.network().interBrokerListener());
-                naming(endpoint, () -> load(endpoint, isInterBroker, credentials, clock));
+                problems.addAll(problemsOf(() -> naming(endpoint, () -> load(endpoint, isInterBroker))));
             }
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
         }
     }
 
     private static Settings decrypt(BrokerConfig config) {
         return new PasswordEncoder(config.settings())
                 .decrypted(problem -> LOG.error("stored setting ignored: {}", problem));
+    }
+
+    private static List<String> problemsOf(Runnable step) {
+        try {
+            step.run();
+            return List.of();
+        } catch (ConfigException e) {
+            return e.problems();
+        }
     }
 
     private static void naming(Endpoint endpoint, Runnable step) {
@@ -80,7 +99,7 @@ public final class Listeners {
     }
 
     /** Each listener has threads of its own, as have the connections to brokers: a flood delays no other. */
-    private void load(Endpoint endpoint, boolean isInterBroker, ScramCredentials credentials, Clock clock) {
+    private void load(Endpoint endpoint, boolean isInterBroker) {
         String name = endpoint.listener();
         Tls tls = null;
         if (endpoint.security().hasTls()) {
@@ -143,6 +162,21 @@ public final class Listeners {
     }
 
     /**
+     * Loads the listeners as the next start would: a broker that does not start cannot take the setting back. Blocks.
+     *
+     * @throws ConfigException with the problems that the change adds
+     */
+    void verifyNextStart(BrokerConfig before, BrokerConfig after) {
+        List<String> added = new ArrayList<>(problemsOf(() -> new Listeners(after, credentials, port, clock)));
+        if (!added.isEmpty()) {
+            added.removeAll(problemsOf(() -> new Listeners(before, credentials, port, clock)));
+        }
+        if (!added.isEmpty()) {
+            throw new ConfigException("the broker would not start again: " + String.join("; ", added));
+        }
+    }
+
+    /**
      * Reloads the certificates from now on, whenever their settings or their files change; on {@code loop}, at start.
      *
      * @return reloads them at once; on {@code loop}
@@ -151,6 +185,7 @@ public final class Listeners {
         if (certificates.isEmpty()) {
             return () -> {};
         }
+        certificates.values().forEach(ListenerCertificates::log);
         Reloads reloads = new Reloads(config, background, loop);
         reloads.run();
         return reloads;

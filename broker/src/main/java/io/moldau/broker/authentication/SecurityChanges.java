@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares changes of this broker's dynamic settings for the store: encrypts new passwords, and refuses stores that a
- * listener would not take, and with which the broker would not start again. Immutable; any thread.
+ * listener would not take, and settings with which the broker would not start again. Immutable; any thread.
  *
  * @param loop receives the results
  */
@@ -22,9 +23,17 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
     /** Each takes milliseconds whenever a setting changes; a listener has six at most. */
     private static final int MAX_PASSWORDS = 100;
 
+    private static final Pattern LISTENER_KEY = Pattern.compile("\\b(ssl|sasl)\\.|^listeners$|^listener\\.security\\.");
+
     /** Whether a broker's settings have anything to {@link #prepare}. */
     public static boolean concerns(Map<String, String> settings) {
-        return settings.keySet().stream().anyMatch(name -> name.contains(".ssl.") || PasswordEncoder.isPassword(name));
+        return !concerned(settings).isEmpty();
+    }
+
+    private static Map<String, String> concerned(Map<String, String> settings) {
+        Map<String, String> some = new HashMap<>(settings);
+        some.keySet().removeIf(name -> !LISTENER_KEY.matcher(name).find() && !PasswordEncoder.isPassword(name));
+        return some;
     }
 
     /**
@@ -46,7 +55,11 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
                     Map<String, String> encrypted = encrypt(before, after, new PasswordEncoder(current.settings()));
                     Map<String, String> stored = new HashMap<>(after);
                     stored.putAll(encrypted);
-                    listeners.verify(current, inForce.apply(stored));
+                    if (!concerned(stored).equals(concerned(before))) {
+                        BrokerConfig next = inForce.apply(stored);
+                        listeners.verify(current, next);
+                        listeners.verifyNextStart(current, next);
+                    }
                     return encrypted;
                 },
                 loop,

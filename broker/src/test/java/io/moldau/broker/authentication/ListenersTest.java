@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The certificates of an inter-broker listener, at its start and when files or settings change. */
@@ -90,6 +92,10 @@ class ListenersTest {
     private String change(Listeners listeners, Map<String, String> settings) {
         Map<String, String> after = new HashMap<>(stored);
         settings.forEach((name, value) -> after.put("listener.name.ssl." + name, value));
+        return store(listeners, after);
+    }
+
+    private String store(Listeners listeners, Map<String, String> after) {
         StringBuilder refusal = new StringBuilder();
         new SecurityChanges(listeners, new Random(1), scheduler.background(), loop)
                 .prepare(stored, after, this::under, (encrypted, error) -> {
@@ -162,6 +168,59 @@ class ListenersTest {
         assertThat(change(listeners, Map.of("ssl.keystore.key", SECOND.getPrivateKeyPEM())))
                 .isEqualTo("listener SSL: ssl.keystore.*: its key does not belong to its certificate");
         assertThat(stored).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listener.name.ssl.ssl.cipher.suites | NONE                                     | ssl.cipher.suites
+            ssl.protocol                        | TLSv9                                    | ssl.protocol
+            sasl.enabled.mechanisms             | PLAIN                                    | PlainLoginModule
+            listeners                           | SSL://localhost:0,SASL_SSL://localhost:0 | Krb5LoginModule
+            """)
+    void aSettingThatWouldPreventTheNextStartIsRefused(String name, String value, String problem) {
+        properties.putAll(Map.of(
+                "listeners",
+                "SSL://localhost:0,SASL_PLAINTEXT://localhost:0",
+                "sasl.enabled.mechanisms",
+                "SCRAM-SHA-256",
+                "listener.name.sasl_ssl.sasl.enabled.mechanisms",
+                "GSSAPI"));
+        Listeners listeners = start(TestAuthority.key(FIRST));
+
+        assertThat(SecurityChanges.concerns(Map.of(name, value))).isTrue();
+        assertThat(store(listeners, Map.of(name, value))).contains("would not start again", problem);
+    }
+
+    @Test
+    void aProblemThatExistsAlreadyBlocksNoOtherChange() {
+        Listeners listeners = start(TestAuthority.key(FIRST));
+        stored.put("ssl.protocol", "TLSv9");
+
+        assertThat(change(listeners, TestAuthority.key(SECOND))).isEmpty();
+    }
+
+    /** CVE-2024-31141. */
+    @Test
+    void aDynamicSettingCannotUseAConfigProvider(@TempDir Path directory) throws IOException {
+        Listeners listeners = start(write(FIRST, "PEM"));
+        String variable = "${file:" + Files.writeString(directory.resolve("secrets"), "key=hunter2") + ":key}";
+        stored.put("config.providers", "file");
+        stored.put("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider");
+
+        assertThat(change(listeners, Map.of("ssl.keystore.location", variable)))
+                .endsWith(variable + ": there is no such file");
+    }
+
+    @Test
+    void anExpiredCertificateIsNamedAsTheReason() {
+        X509Bundle expired = AUTHORITY.issue(new CertificateBuilder()
+                .subject("CN=broker")
+                .notBefore(Instant.EPOCH)
+                .notAfter(Instant.EPOCH.plusSeconds(1)));
+
+        assertThatThrownBy(() -> start(TestAuthority.key(expired)))
+                .hasMessageContaining("has expired")
+                .hasMessageNotContaining("issuer");
     }
 
     @Test
