@@ -10,6 +10,7 @@ import io.moldau.protocol.security.acl.ResourceType;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What the client of one request may do, by the ACLs at the time when the request began. Immutable; any thread.
+ * What the client of one request may do, by the ACLs at the time when the request began. Any thread.
  *
  * <p>Each decision goes to the audit log in Kafka's format: denials at INFO, grants at DEBUG, and at TRACE the denials
  * of what the client did not name. A method that takes a permission throws {@link IllegalStateException} if the row of
@@ -35,12 +36,16 @@ public final class Access {
     /** The authorized operations in a response whose client did not request them. */
     public static final int NOT_REQUESTED = Integer.MIN_VALUE;
 
+    /** One request can name 100,000 resources, and so many lines would displace those of other clients. */
+    static final int MAX_LOGGED_DENIALS = 100;
+
     private static final Logger AUDIT = LoggerFactory.getLogger(LOGGER);
 
     private final @Nullable AclImage acls;
     private final String principal;
     private final String host;
     private final ApiKey api;
+    private final AtomicInteger denials = new AtomicInteger();
 
     private Access(@Nullable AclImage acls, String principal, String host, ApiKey api) {
         this.acls = acls;
@@ -163,7 +168,15 @@ public final class Access {
     }
 
     private void audit(boolean allowed, Level ofDenial, Permission permission, String patternType, String name) {
-        Level level = allowed ? Level.DEBUG : ofDenial;
+        int denial = allowed || ofDenial != Level.INFO ? 0 : denials.incrementAndGet();
+        if (denial == MAX_LOGGED_DENIALS + 1) {
+            AUDIT.info(
+                    "further denials of this {} request of {} from {} have the level DEBUG",
+                    api.apiName(),
+                    LogSafe.safe(principal),
+                    host);
+        }
+        Level level = allowed || denial > MAX_LOGGED_DENIALS ? Level.DEBUG : ofDenial;
         if (AUDIT.isEnabledForLevel(level)) {
             AUDIT.atLevel(level)
                     .log(

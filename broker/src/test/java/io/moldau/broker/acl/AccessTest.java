@@ -19,6 +19,7 @@ import io.moldau.protocol.security.acl.ResourceType;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,26 +74,48 @@ class AccessTest {
                 ApiKey.FETCH);
     }
 
-    @Test
-    void auditsInKafkasFormatAndEscapesNames() {
+    private static List<String> audited(Level level, Runnable decisions) {
         Logger logger = (Logger) LoggerFactory.getLogger(Access.LOGGER);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
-        logger.setLevel(Level.DEBUG);
+        logger.setLevel(level);
         try {
-            assertThat(access().denied(Permission.READ_TOPIC, List.of("t", "u\r", "u\r"), name -> name))
-                    .containsExactly("u\r");
-            assertThat(access().allowsQuietly(Permission.CLUSTER_ACTION)).isFalse();
+            decisions.run();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
         }
+        return log.list.stream().map(Object::toString).toList();
+    }
+
+    @Test
+    void oneRequestCannotFloodTheAuditLog() {
+        List<Integer> topics = IntStream.range(0, 1_000).boxed().toList();
+
+        List<String> lines = audited(
+                Level.INFO,
+                () -> assertThat(access().denied(Permission.READ_TOPIC, topics, Object::toString))
+                        .hasSameSizeAs(topics));
+
+        assertThat(lines)
+                .hasSize(Access.MAX_LOGGED_DENIALS + 1)
+                .last()
+                .asString()
+                .contains("further denials");
+    }
+
+    @Test
+    void auditsInKafkasFormatAndEscapesNames() {
+        List<String> lines = audited(Level.DEBUG, () -> {
+            assertThat(access().denied(Permission.READ_TOPIC, List.of("t", "u\r", "u\r"), name -> name))
+                    .containsExactly("u\r");
+            assertThat(access().allowsQuietly(Permission.CLUSTER_ACTION)).isFalse();
+        });
 
         String line = "[%s] Principal = User:e\\u000ave is %s Operation = Read from host = 127.0.0.1"
                 + " on resource = Topic:LITERAL:%s for request = Fetch with resourceRefCount = 1";
-        assertThat(log.list)
-                .map(Object::toString)
+        assertThat(lines)
                 .containsExactly(line.formatted("DEBUG", "Allowed", "t"), line.formatted("INFO", "Denied", "u\\u000d"));
     }
 
