@@ -89,7 +89,7 @@ public final class ClusterOptions {
             all.putAll(Profiles.read(profile, environment));
         }
         if (file != null) {
-            all.putAll(Profiles.read(file));
+            all.putAll(Profiles.read(file, environment));
         }
         if (bootstrap != null) {
             all.put(SERVERS, bootstrap);

@@ -231,7 +231,7 @@ final class Commands {
                 .add("kafka-verifiable-consumer", "", KafkaVerifiableConsumer::new)
                 .add("kafka-replica-verification", "", c -> new KafkaReplicaVerification(c, admins))
                 .add("kafka-transactions", "", c -> new KafkaTransactions(c, admins, InstantSource.system()))
-                .add("kafka-console-producer", "", c -> new KafkaConsoleProducer(moldau(c)))
+                .add("kafka-console-producer", "", c -> new KafkaConsoleProducer(c, moldau(c)))
                 .add(
                         "kafka-console-consumer",
                         "",

@@ -36,11 +36,20 @@ public final class Profiles {
                     .orElse("write bootstrap.servers=host:9092 into " + file);
             throw new Failure("there is no profile " + name + "; " + hint);
         }
-        return read(file);
+        return read(file, environment);
     }
 
     /**
-     * The settings in a file of client properties.
+     * The settings in a file of client properties, with the variables of its {@link ConfigProviders} resolved.
+     *
+     * @throws Failure if a file cannot be read
+     */
+    public static Map<String, String> read(Path file, Map<String, String> environment) {
+        return ConfigProviders.resolve(read(file), environment);
+    }
+
+    /**
+     * The settings in a file of properties, as they are written.
      *
      * @throws Failure if it cannot be read
      */

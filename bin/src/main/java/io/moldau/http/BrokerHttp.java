@@ -70,7 +70,8 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Set<String> names;
 
     private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised) throws IOException {
-        this.credentials = config.clientFile() == null ? Map.of() : Profiles.read(Path.of(config.clientFile()));
+        this.credentials =
+                config.clientFile() == null ? Map.of() : Profiles.read(Path.of(config.clientFile()), System.getenv());
         this.names = lowerCase(Stream.of(
                         Stream.of(address.host()),
                         config.names().stream(),

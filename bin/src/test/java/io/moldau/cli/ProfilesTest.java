@@ -2,10 +2,15 @@ package io.moldau.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.cli.kafka.KafkaCluster;
+import io.moldau.cli.kafka.KafkaLeaderElection;
+import io.moldau.cli.kafka.KafkaReplicaVerification;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +54,28 @@ class ProfilesTest {
 
         run("--command-config", file.toString(), "--bootstrap", "option:4");
         assertThat(used).containsEntry("bootstrap.servers", "option:4");
+    }
+
+    @Test
+    void everyToolTakesAFileThatRefersToSecretsElsewhere() throws IOException {
+        String file = Files.writeString(home.resolve("client.properties"), """
+                config.providers=env
+                config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+                ssl.key.password=${env:SECRET}
+                """).toString();
+        console.environment.put("SECRET", "hunter2");
+        List<Map<String, String>> clients = new ArrayList<>();
+        ClusterOptions.AdminFactory admins = settings -> {
+            clients.add(settings);
+            throw new Failure("there is no cluster");
+        };
+
+        console.run(c -> new KafkaCluster(c, admins), "cluster-id", "--command-config", file);
+        console.run(c -> new KafkaCluster(c, admins), "cluster-id", "--config", file);
+        console.run(c -> new KafkaLeaderElection(c, admins), "--election-type", "PREFERRED", "--admin.config", file);
+        console.run(c -> new KafkaReplicaVerification(c, admins), "--broker-list", "a:1", "--command-config", file);
+
+        assertThat(clients).hasSize(4).allMatch(settings -> "hunter2".equals(settings.get("ssl.key.password")));
     }
 
     @Test

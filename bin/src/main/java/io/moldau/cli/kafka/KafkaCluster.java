@@ -5,7 +5,10 @@ import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kafka-cluster cluster-id}. */
@@ -15,9 +18,20 @@ public final class KafkaCluster extends KafkaCommand {
     @Parameters(paramLabel = "cluster-id", description = "What to print")
     private String action = "";
 
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "<file>",
+            description = "A file of client properties")
+    private @Nullable String clientFile;
+
     /** A command that writes to {@code console}. */
     public KafkaCluster(Console console, AdminFactory admins) {
         super(console, admins);
+    }
+
+    @Override
+    void addTo(Map<String, String> properties, Console console) {
+        read(clientFile, console).forEach(properties::putIfAbsent);
     }
 
     @Override

@@ -30,14 +30,14 @@ abstract class KafkaCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         Map<String, String> properties = cluster.properties(console);
-        addTo(properties);
+        addTo(properties, console);
         try (Admin admin = admins.apply(properties)) {
             return run(admin, console);
         }
     }
 
     /** Adds the client properties that have options of their own. */
-    void addTo(Map<String, String> properties) {}
+    void addTo(Map<String, String> properties, Console console) {}
 
     /** Returns the exit code. */
     abstract int run(Admin admin, Console console);
@@ -50,8 +50,8 @@ abstract class KafkaCommand implements Callable<Integer> {
         return value;
     }
 
-    /** The properties in a file, to which the caller may add; none without a file. */
-    static Map<String, String> read(@Nullable String file) {
-        return file == null ? new TreeMap<>() : new TreeMap<>(Profiles.read(Path.of(file)));
+    /** The client properties in a file, to which the caller may add; none without a file. */
+    static Map<String, String> read(@Nullable String file, Console console) {
+        return file == null ? new TreeMap<>() : new TreeMap<>(Profiles.read(Path.of(file), console.environment()));
     }
 }

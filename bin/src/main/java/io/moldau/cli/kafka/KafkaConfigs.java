@@ -9,7 +9,9 @@ import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
+import io.moldau.cli.Profiles;
 import io.moldau.config.ConfigSource;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -159,7 +161,7 @@ public final class KafkaConfigs extends KafkaCommand {
     }
 
     private Map<String, String> added() {
-        Map<String, String> set = new LinkedHashMap<>(KafkaCommand.read(addFile));
+        Map<String, String> set = new LinkedHashMap<>(addFile == null ? Map.of() : Profiles.read(Path.of(addFile)));
         if (add != null) {
             for (String setting : add.split(BETWEEN_SETTINGS, -1)) {
                 int at = setting.indexOf('=');

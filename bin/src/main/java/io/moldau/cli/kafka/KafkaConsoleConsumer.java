@@ -137,7 +137,7 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
             throw new Failure("a group assigns partitions to its members: choose either --group or --partition");
         }
         Consumer<Incoming> printer = printer();
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         all.putAll(properties);
         all.put("bootstrap.servers", bootstrap);
         all.putIfAbsent("client.id", "console-consumer");

@@ -1,5 +1,6 @@
 package io.moldau.cli.kafka;
 
+import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -74,10 +75,12 @@ public final class KafkaConsoleProducer implements Callable<Integer> {
     @Option(names = "--max-memory-bytes", paramLabel = "<bytes>", description = "The property buffer.memory")
     private @Nullable String bufferMemory;
 
+    private final Console console;
     private final ToIntFunction<List<String>> moldau;
 
     /** A command that runs {@code moldau produce}. */
-    public KafkaConsoleProducer(ToIntFunction<List<String>> moldau) {
+    public KafkaConsoleProducer(Console console, ToIntFunction<List<String>> moldau) {
+        this.console = console;
         this.moldau = moldau;
     }
 
@@ -86,7 +89,7 @@ public final class KafkaConsoleProducer implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(List.of("produce", topic, "--quiet"));
         server.addTo(arguments);
         addReader(arguments);
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         putIfSet(all, "acks", acks == null || !acks.equals("-1") ? acks : "all");
         putIfSet(all, "compression.type", compression);
         putIfSet(all, "batch.size", batchSize);

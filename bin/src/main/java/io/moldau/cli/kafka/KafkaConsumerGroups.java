@@ -102,7 +102,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     }
 
     @Override
-    void addTo(Map<String, String> properties) {
+    void addTo(Map<String, String> properties, Console console) {
         if (timeoutMs != null) {
             properties.put("request.timeout.ms", timeoutMs);
         }

@@ -164,7 +164,7 @@ public final class KafkaConsumerPerfTest implements Callable<Integer> {
     }
 
     private Map<String, String> properties() {
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         server.addTo(all, console);
         all.put("group.id", group);
         all.put("receive.buffer.bytes", Integer.toString(socketBufferSize));

@@ -43,9 +43,17 @@ public final class KafkaLeaderElection extends KafkaCommand {
     @Option(names = "--path-to-json-file", paramLabel = "<file>", description = "A file that lists partitions")
     private @Nullable String file;
 
+    @Option(names = "--admin.config", paramLabel = "<file>", description = "A file of client properties")
+    private @Nullable String clientFile;
+
     /** A command that writes to {@code console}. */
     public KafkaLeaderElection(Console console, AdminFactory admins) {
         super(console, admins);
+    }
+
+    @Override
+    void addTo(Map<String, String> properties, Console console) {
+        read(clientFile, console).forEach(properties::putIfAbsent);
     }
 
     @Override

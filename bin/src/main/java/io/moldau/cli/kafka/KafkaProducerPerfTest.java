@@ -110,7 +110,7 @@ public final class KafkaProducerPerfTest implements Callable<Integer> {
         if (records < 1 || throughput == 0) {
             throw new Failure("--num-records must be at least 1, and --throughput positive, or -1 for no limit");
         }
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         all.putAll(properties);
         all.putIfAbsent("client.id", "perf-producer-client");
         if (transactionMs > 0) {

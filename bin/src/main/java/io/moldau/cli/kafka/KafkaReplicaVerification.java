@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,6 +68,9 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
     @Option(names = "--max-wait-ms", paramLabel = "<ms>", description = "How long a broker may wait for new records")
     private int maxWaitMs = 1_000;
 
+    @Option(names = "--command-config", paramLabel = "<file>", description = "A file of client properties")
+    private @Nullable String file;
+
     private final Console console;
     private final AdminFactory admins;
 
@@ -88,7 +90,8 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Map<String, String> properties = new HashMap<>(Map.of("bootstrap.servers", bootstrap));
+        Map<String, String> properties = KafkaCommand.read(file, console);
+        properties.put("bootstrap.servers", bootstrap);
         try (Admin admin = admins.apply(properties);
                 StopRequest stop = new StopRequest(() -> {})) {
             begin(admin);

@@ -122,7 +122,7 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
     }
 
     private Map<String, String> properties() {
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         server.addTo(all, console);
         all.put("group.id", group);
         if (instanceId != null) {

@@ -69,7 +69,7 @@ public final class KafkaVerifiableProducer implements Callable<Integer> {
         if (keys != null && keys < 1) {
             throw new Failure("--repeating-keys must be at least 1");
         }
-        Map<String, String> all = KafkaCommand.read(file);
+        Map<String, String> all = KafkaCommand.read(file, console);
         server.addTo(all, console);
         all.putIfAbsent("acks", Integer.toString(acks));
         all.putIfAbsent("retries", "0");

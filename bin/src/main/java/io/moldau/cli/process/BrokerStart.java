@@ -1,5 +1,6 @@
 package io.moldau.cli.process;
 
+import io.moldau.cli.ConfigProviders;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
 import io.moldau.cli.LogSetup;

@@ -1,6 +1,5 @@
-package io.moldau.cli.process;
+package io.moldau.cli;
 
-import io.moldau.cli.Failure;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +15,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves variables such as <code>${file:/etc/secrets.properties:password}</code> in a broker's properties (KIP-297):
+ * Resolves variables such as <code>${file:/etc/secrets.properties:password}</code> in a properties file (KIP-297):
  * a key of a properties file, a file of a directory, or an environment variable. The properties themselves map a
  * provider's name to one of Kafka's provider classes. A variable with an unknown provider or key stays as it is.
  */
-final class ConfigProviders {
+public final class ConfigProviders {
 
     private static final String PROVIDERS = "config.providers";
     private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
@@ -56,7 +55,7 @@ final class ConfigProviders {
      *
      * @throws Failure when a file cannot be read, or when a provider class is not supported
      */
-    static Map<String, String> resolve(Map<String, String> properties, Map<String, String> environment) {
+    public static Map<String, String> resolve(Map<String, String> properties, Map<String, String> environment) {
         ConfigProviders lookups = new ConfigProviders(properties, environment);
         Map<String, String> resolved = new TreeMap<>();
         properties.forEach((name, value) -> {
