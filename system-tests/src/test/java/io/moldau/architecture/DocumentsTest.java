@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +35,17 @@ class DocumentsTest {
         assertThat(named)
                 .as("classes that %s names and that do not exist", document)
                 .isEmpty();
+    }
+
+    @Test
+    void theTableOfVulnerabilitiesNamesTestsThatExist() throws IOException {
+        List<String> named = CLASS.matcher(Files.readString(ROOT.resolve("config/SECURITY.md")))
+                .results()
+                .map(match -> match.group())
+                .filter(name -> name.matches(".*(Test|IT)"))
+                .toList();
+
+        assertThat(named).isNotEmpty().isSubsetOf(classes());
     }
 
     private static Set<String> classes() throws IOException {

@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xerial.snappy.Snappy;
 
 class CodecBadInputTest {
@@ -115,6 +117,23 @@ class CodecBadInputTest {
         }
         assertThat(decompress(CompressionType.GZIP, members.toByteArray(), LIMIT))
                 .isEqualTo(twice);
+    }
+
+    /** CVE-2025-12183, CVE-2025-66566: a match at distance 0, or before the block, copies what the buffer held. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0000", "ff7f"})
+    void anLz4MatchOutsideOfItsBlockShowsNoEarlierBatch(String distance) {
+        byte[] secret = new byte[1_000];
+        Arrays.fill(secret, (byte) 's');
+        decompress(CompressionType.LZ4, compress(CompressionType.LZ4, secret), LIMIT);
+        byte[] frame = HexFormat.of()
+                .parseHex("04224d18604082" + "11000000" + "1e61" + distance + "c0" + "61".repeat(12) + "00000000");
+
+        try {
+            assertThat(decompress(CompressionType.LZ4, frame, LIMIT)).doesNotContain('s');
+        } catch (InvalidBatchException e) {
+            assertThat(e.defect()).isEqualTo(BatchDefect.BAD_COMPRESSION);
+        }
     }
 
     @Test
