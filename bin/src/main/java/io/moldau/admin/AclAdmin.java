@@ -11,7 +11,7 @@ public interface AclAdmin {
     /** The ACLs that a filter selects, in no particular order. */
     CompletableFuture<List<AclBinding>> list(AclFilter filter);
 
-    /** Adds ACLs; one that exists is no error. After a failure some may have been added. */
+    /** Adds ACLs; adding an existing ACL succeeds. After a failure some may have been added. */
     CompletableFuture<Void> add(List<AclBinding> acls);
 
     /** Removes the ACLs that any of the filters selects, and returns them. */

@@ -41,7 +41,7 @@ public interface Admin extends AutoCloseable {
     /** The cluster's ACLs; usable until this client is closed. */
     AclAdmin acls();
 
-    /** Whether this client may describe a topic of this name. If not, {@link #topics} lacks it even if it exists. */
+    /** Whether this client may describe a topic of this name. If not, {@link #topics} omits it even if it exists. */
     CompletableFuture<Boolean> mayDescribe(String topic);
 
     /** The placement and leadership of partitions; usable until this client is closed. */

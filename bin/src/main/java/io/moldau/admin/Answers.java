@@ -9,22 +9,22 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * What several brokers answered, each for itself.
+ * The combined responses of several brokers, some of which may be missing.
  *
- * @param found what those have that answered
- * @param missing a sentence about each broker that did not, by its id
+ * @param found the data from the brokers that answered
+ * @param missing an error message for each broker that did not answer, by broker id
  */
 public record Answers<T>(T found, SortedMap<Integer, String> missing) {
 
-    /** The answer of every broker. */
+    /** A result to which every broker contributed. */
     public static <T> Answers<T> complete(T found) {
         return new Answers<>(found, Collections.emptySortedMap());
     }
 
     /**
-     * What all brokers have.
+     * The complete result.
      *
-     * @throws ApiException if one did not answer; the message names it
+     * @throws ApiException if a broker did not answer; the message names it
      */
     public T all() {
         checkComplete();
@@ -42,12 +42,12 @@ public record Answers<T>(T found, SortedMap<Integer, String> missing) {
         }
     }
 
-    /** The same brokers' answer in another form. */
+    /** Transforms the data, and keeps the missing brokers. */
     public <R> Answers<R> map(Function<? super T, ? extends R> form) {
         return new Answers<>(form.apply(found), missing);
     }
 
-    /** Joins two answers; a broker is missing if it is in either. */
+    /** Combines two results; a broker is missing if it is missing from either. */
     public <U, R> Answers<R> with(Answers<U> other, BiFunction<? super T, ? super U, ? extends R> joined) {
         SortedMap<Integer, String> either = new TreeMap<>(missing);
         either.putAll(other.missing);

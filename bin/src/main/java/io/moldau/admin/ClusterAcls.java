@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * {@link AclAdmin} over Kafka's protocol. Any broker could answer; all requests go to the controller, so that a listing
- * shows the changes before it.
+ * reflects earlier changes.
  */
 final class ClusterAcls implements AclAdmin {
 
@@ -45,11 +45,12 @@ final class ClusterAcls implements AclAdmin {
                         request.apiKey().highestVersion(),
                         DescribeAclsResponse.class,
                         answer -> ResponseErrors.check(answer.errorCode(), answer.errorMessage()))
-                .thenApply(answer ->
-                        answer.resources().stream().flatMap(ClusterAcls::listed).toList());
+                .thenApply(answer -> answer.resources().stream()
+                        .flatMap(ClusterAcls::toBindings)
+                        .toList());
     }
 
-    private static Stream<AclBinding> listed(DescribeAclsResource resource) {
+    private static Stream<AclBinding> toBindings(DescribeAclsResource resource) {
         ResourcePattern pattern =
                 ResourcePattern.of(resource.resourceType(), resource.resourceName(), resource.patternType());
         return resource.acls().stream()
@@ -98,11 +99,11 @@ final class ClusterAcls implements AclAdmin {
                                 .forEach(each -> ResponseErrors.check(each.errorCode(), each.errorMessage())))
                 .thenApply(answer -> answer.filterResults().stream()
                         .flatMap(each -> each.matchingAcls().stream())
-                        .map(ClusterAcls::removed)
+                        .map(ClusterAcls::toBinding)
                         .toList());
     }
 
-    private static AclBinding removed(DeleteAclsMatchingAcl acl) {
+    private static AclBinding toBinding(DeleteAclsMatchingAcl acl) {
         ResponseErrors.check(acl.errorCode(), acl.errorMessage());
         return new AclBinding(
                 ResourcePattern.of(acl.resourceType(), acl.resourceName(), acl.patternType()),

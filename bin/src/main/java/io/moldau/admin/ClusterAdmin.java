@@ -53,7 +53,7 @@ public final class ClusterAdmin implements Admin {
         this.timeoutMs = config.requestTimeoutMs();
     }
 
-    /** A client of the cluster; connects for its first request. */
+    /** A client of the cluster; connects on its first request. */
     public static ClusterAdmin of(ClientConfig config) {
         return new ClusterAdmin(config);
     }

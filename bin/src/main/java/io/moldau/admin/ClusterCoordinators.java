@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** {@link CoordinatorAdmin} over an API of Moldau's own: sends the request to every broker that has it. */
+/** {@link CoordinatorAdmin} over an API of Moldau's own: sends the request to every broker that supports it. */
 final class ClusterCoordinators implements CoordinatorAdmin {
 
     private final RequestRouter router;
@@ -51,7 +51,7 @@ final class ClusterCoordinators implements CoordinatorAdmin {
     }
 
     private static List<CoordinatorDescription> nothingIfUnknown(Throwable failure) {
-        Throwable reason = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+        Throwable reason = Futures.unwrap(failure);
         if (reason instanceof ApiException refused && refused.error() == ErrorCode.UNSUPPORTED_VERSION) {
             return List.of();
         }

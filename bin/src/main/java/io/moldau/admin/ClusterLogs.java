@@ -78,7 +78,7 @@ final class ClusterLogs implements LogAdmin {
     public CompletableFuture<Map<TopicPartition, Long>> ends(int broker, Collection<TopicPartition> replicas) {
         ListOffsetsRequest request = listOffsets(ANY_REPLICA, replicas, LATEST);
         return router.sendToBroker(
-                broker, request, request.apiKey().highestVersion(), ListOffsetsResponse.class, ClusterLogs::found);
+                broker, request, request.apiKey().highestVersion(), ListOffsetsResponse.class, ClusterLogs::offsetsIn);
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> offsetsAt(
@@ -89,7 +89,7 @@ final class ClusterLogs implements LogAdmin {
                     answer.topics().stream()
                             .flatMap(topic -> topic.partitions().stream())
                             .forEach(partition -> ResponseErrors.check(partition.errorCode()));
-                    return found(answer);
+                    return offsetsIn(answer);
                 });
     }
 
@@ -113,7 +113,7 @@ final class ClusterLogs implements LogAdmin {
     }
 
     /** The offsets that were found; a partition with an error has none. */
-    private static Map<TopicPartition, Long> found(ListOffsetsResponse answer) {
+    private static Map<TopicPartition, Long> offsetsIn(ListOffsetsResponse answer) {
         Map<TopicPartition, Long> offsets = new TreeMap<>();
         answer.topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
@@ -153,23 +153,23 @@ final class ClusterLogs implements LogAdmin {
                         if (data.errorCode() == ErrorCode.NONE.code()) {
                             found.put(
                                     new TopicPartition(topic.topic(), data.partitionIndex()),
-                                    new ReplicaBatches(data.highWatermark(), stored(data.records())));
+                                    new ReplicaBatches(data.highWatermark(), storedBatches(data.records())));
                         }
                     }));
             return found;
         });
     }
 
-    private static List<StoredBatch> stored(@Nullable Records records) {
-        List<StoredBatch> stored = new ArrayList<>();
+    private static List<StoredBatch> storedBatches(@Nullable Records records) {
+        List<StoredBatch> storedBatches = new ArrayList<>();
         if (records instanceof MemoryRecords bytes) {
             RecordBatches batches = new RecordBatches(bytes.buffer().nioBuffer());
             while (batches.next()) {
                 RecordBatch batch = batches.batch();
-                stored.add(new StoredBatch(batch.lastOffset(), batch.crc()));
+                storedBatches.add(new StoredBatch(batch.lastOffset(), batch.crc()));
             }
         }
-        return stored;
+        return storedBatches;
     }
 
     @Override

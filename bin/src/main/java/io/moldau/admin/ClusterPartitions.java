@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@link PartitionAdmin} over Kafka's protocol: all of it are requests to the controller. */
+/** {@link PartitionAdmin} over Kafka's protocol: every request goes to the controller. */
 final class ClusterPartitions implements PartitionAdmin {
 
     private static final byte PREFERRED = 0;
@@ -60,9 +60,9 @@ final class ClusterPartitions implements PartitionAdmin {
 
     @Override
     public CompletableFuture<Map<TopicPartition, ApiException>> cancel(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, @Nullable List<Integer>> nowhere = new HashMap<>();
-        partitions.forEach(partition -> nowhere.put(partition, null));
-        return alter(nowhere);
+        Map<TopicPartition, @Nullable List<Integer>> cancellations = new HashMap<>();
+        partitions.forEach(partition -> cancellations.put(partition, null));
+        return alter(cancellations);
     }
 
     private CompletableFuture<Map<TopicPartition, ApiException>> alter(
@@ -83,15 +83,15 @@ final class ClusterPartitions implements PartitionAdmin {
                         AlterPartitionReassignmentsResponse.class,
                         answer -> ResponseErrors.check(answer.errorCode(), answer.errorMessage()))
                 .thenApply(answer -> {
-                    Map<TopicPartition, ApiException> refused = new TreeMap<>();
+                    Map<TopicPartition, ApiException> errors = new TreeMap<>();
                     answer.responses()
                             .forEach(topic -> topic.partitions()
                                     .forEach(each -> addError(
                                             new TopicPartition(topic.name(), each.partitionIndex()),
                                             each.errorCode(),
                                             each.errorMessage(),
-                                            refused)));
-                    return refused;
+                                            errors)));
+                    return errors;
                 });
     }
 
@@ -111,24 +111,24 @@ final class ClusterPartitions implements PartitionAdmin {
                         ElectLeadersResponse.class,
                         answer -> ResponseErrors.check(answer.errorCode()))
                 .thenApply(answer -> {
-                    Map<TopicPartition, ApiException> refused = new TreeMap<>();
+                    Map<TopicPartition, ApiException> errors = new TreeMap<>();
                     answer.replicaElectionResults()
                             .forEach(topic -> topic.partitionResult()
                                     .forEach(each -> addError(
                                             new TopicPartition(topic.topic(), each.partitionId()),
                                             each.errorCode(),
                                             each.errorMessage(),
-                                            refused)));
-                    return refused;
+                                            errors)));
+                    return errors;
                 });
     }
 
     private static void addError(
-            TopicPartition partition, short code, @Nullable String message, Map<TopicPartition, ApiException> refused) {
+            TopicPartition partition, short code, @Nullable String message, Map<TopicPartition, ApiException> errors) {
         try {
             ResponseErrors.check(code, message);
         } catch (ApiException e) {
-            refused.put(partition, e);
+            errors.put(partition, e);
         }
     }
 }

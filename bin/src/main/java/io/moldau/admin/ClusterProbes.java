@@ -29,7 +29,6 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -70,22 +69,22 @@ final class ClusterProbes implements ProbeAdmin {
         ClusterClient client = runtime.newClient(config, false);
         RequestRouter router = new RequestRouter(client, runtime.clock(), config);
         long startMs = runtime.clock().monotonicMs();
-        return answers(router, broker.id())
+        return query(router, broker.id())
                 .exceptionally(failure ->
                         failed(failure, runtime.clock().monotonicMs() - startMs >= config.requestTimeoutMs()))
                 .whenComplete((probe, failure) -> runtime.loop().execute(client::close));
     }
 
-    private CompletableFuture<Probe> answers(RequestRouter router, int expectedId) {
+    private CompletableFuture<Probe> query(RequestRouter router, int expectedId) {
         MetadataRequest cluster = MetadataRequest.builder().topics(List.of()).build();
         return router.sendToAny(ApiVersionsRequest.builder().build(), ApiVersionsResponse.class)
                 .thenCompose(versions -> router.sendToAny(cluster, MetadataResponse.class)
                         .thenCombine(
                                 identity(router, expectedId),
-                                (metadata, identity) -> answered(versions, metadata, identity)));
+                                (metadata, identity) -> toProbe(versions, metadata, identity)));
     }
 
-    private static Probe answered(ApiVersionsResponse versions, MetadataResponse metadata, Identity identity) {
+    private static Probe toProbe(ApiVersionsResponse versions, MetadataResponse metadata, Identity identity) {
         boolean kraft = versions.finalizedFeatures().stream()
                 .anyMatch(feature -> feature.name().equals(KRAFT));
         return new Answered(
@@ -99,7 +98,10 @@ final class ClusterProbes implements ProbeAdmin {
                 identity.roundTripMs());
     }
 
-    /** Asks a Moldau broker for its id and its time; any other for its settings, which no broker has of another. */
+    /**
+     * Asks a Moldau broker for its id and its time; identifies a Kafka broker with DescribeConfigs, which succeeds only
+     * for the broker's own id.
+     */
     private CompletableFuture<Identity> identity(RequestRouter router, int expectedId) {
         Clock clock = runtime.clock();
         long sentMs = clock.monotonicMs();
@@ -131,9 +133,8 @@ final class ClusterProbes implements ProbeAdmin {
         });
     }
 
-    private static Probe failed(Throwable failure, boolean late) {
-        Throwable reason =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    private static Probe failed(Throwable failure, boolean timedOut) {
+        Throwable reason = Futures.unwrap(failure);
         String message = String.valueOf(reason.getMessage());
         if (reason instanceof ApiException refused && refused.error() == ErrorCode.REQUEST_TIMED_OUT) {
             return new Failed(Reason.TIMEOUT, message);
@@ -147,6 +148,6 @@ final class ClusterProbes implements ProbeAdmin {
                 return new Failed(Reason.TIMEOUT, message); // Netty's ConnectTimeoutException is a ConnectException
             }
         }
-        return new Failed(late ? Reason.TIMEOUT : Reason.NO_BROKER, message);
+        return new Failed(timedOut ? Reason.TIMEOUT : Reason.NO_BROKER, message);
     }
 }

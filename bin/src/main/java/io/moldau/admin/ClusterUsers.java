@@ -75,16 +75,16 @@ final class ClusterUsers implements UserAdmin {
                 deleted.stream()
                         .map(mechanism -> new ScramCredentialDeletion(user, mechanism.id()))
                         .toList(),
-                set.stream().map(password -> salted(user, password)).toList());
+                set.stream().map(password -> upsertion(user, password)).toList());
     }
 
-    private static ScramCredentialUpsertion salted(String user, Password password) {
+    private static ScramCredentialUpsertion upsertion(String user, Password password) {
         if (password.text().isEmpty()) {
             throw new ApiException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "the password is empty");
         }
         // The broker checks this too, but only after this process has computed all iterations.
         ScramUsers.checkIterations(password.iterations());
-        // The form of Kafka's salts, which a broker also invents for unknown users: another would show who exists.
+        // Kafka's salt format, which brokers also fake for unknown users: any other format would reveal who exists.
         byte[] salt =
                 new BigInteger(SALT_BITS, RANDOM).toString(Character.MAX_RADIX).getBytes(StandardCharsets.UTF_8);
         return new ScramCredentialUpsertion(

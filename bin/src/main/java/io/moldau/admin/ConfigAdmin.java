@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and changes the configuration of topics and brokers. Results fail as those of {@link Admin} do. */
+/** Reads and changes the configuration of topics and brokers. Futures fail as described in {@link Admin}. */
 public interface ConfigAdmin {
 
     /**
      * The values in force for several resources. A topic that does not exist is absent from the result.
      *
-     * @param keys only these keys; all if empty. Of the defaults of all brokers only those that are set
+     * @param keys only these keys; all if empty. For the broker defaults, only the keys that are set
      */
     CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describe(
             Collection<ConfigResource> resources, Set<String> keys);
@@ -50,7 +50,7 @@ public interface ConfigAdmin {
      * Changes the dynamic settings of one resource, all or none.
      *
      * @param set keys to set
-     * @param unset keys whose setting to remove; one that is not set is no error
+     * @param unset keys whose setting to remove; a key that is not set is ignored
      */
     CompletableFuture<Void> alter(ConfigResource resource, Map<String, String> set, Set<String> unset);
 }

@@ -1,7 +1,7 @@
 package io.moldau.admin;
 
 /**
- * What a configuration belongs to: a topic, a broker, or all brokers.
+ * The owner of a configuration: a topic, a broker, or all brokers.
  *
  * @param name of the topic, the id of the broker, or empty for the defaults of all brokers
  */

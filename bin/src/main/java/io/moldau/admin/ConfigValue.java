@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param value null when it has none, or when it is sensitive
  * @param source where the value comes from
  * @param readOnly whether the key cannot be changed at run time
- * @param layers every source that sets the key, strongest first; the first is in force. A default may be absent
+ * @param layers every source that sets the key, highest precedence first; the first is in force. A default may be
+ *     absent
  */
 public record ConfigValue(
         String name,

@@ -3,13 +3,14 @@ package io.moldau.admin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
-/** Joins results of concurrent requests. */
+/** Helpers for the futures of requests. */
 final class Futures {
 
     private Futures() {}
 
-    /** All results in their order; fails as the first one that fails. */
+    /** All results in their order; fails if any of the futures fails. */
     static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
         CompletableFuture<List<T>> joined = CompletableFuture.completedFuture(new ArrayList<>());
         for (CompletableFuture<T> part : parts) {
@@ -19,5 +20,10 @@ final class Futures {
             });
         }
         return joined;
+    }
+
+    /** The failure of a future, without the wrapper that a dependent stage adds. */
+    static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Administers the consumer groups of a cluster. Results fail as those of {@link Admin} do; a request that fails because
- * a coordinator is moving is retried until the timeout.
+ * Administers the consumer groups of a cluster. Futures fail as described in {@link Admin}; a request that fails
+ * because a coordinator is moving is retried until the timeout.
  */
 public interface GroupAdmin {
 
@@ -33,7 +33,7 @@ public interface GroupAdmin {
     CompletableFuture<Void> commit(String group, Map<TopicPartition, Long> offsets);
 
     /**
-     * Deletes committed offsets of a group; not in topics that its members subscribe to.
+     * Deletes committed offsets of a group, except in topics that its members subscribe to.
      *
      * @return the partitions that the coordinator refused, with the reason
      */

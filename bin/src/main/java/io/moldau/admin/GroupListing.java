@@ -6,7 +6,7 @@ package io.moldau.admin;
  * @param state as the protocol names it, such as {@code Stable}; empty from brokers whose response has no state
  * @param protocolType the type of its members: {@code consumer}, {@code connect} or another; empty when it never had
  *     members
- * @param type of the protocol between its members and the coordinator, {@code classic} or {@code consumer} (KIP-848);
+ * @param type the group protocol, {@code classic} or {@code consumer} (KIP-848);
  *     empty from brokers whose response has none
  * @param coordinator the broker that coordinates it
  */

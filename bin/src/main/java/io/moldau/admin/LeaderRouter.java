@@ -28,10 +28,10 @@ record LeaderRouter(RequestRouter router) {
                 .thenCompose(leaders -> Futures.all(leaders.entrySet().stream()
                         .map(leader -> request.apply(leader.getKey(), leader.getValue()))
                         .toList()))
-                .thenApply(LeaderRouter::joined));
+                .thenApply(LeaderRouter::union));
     }
 
-    /** The same without the partitions of leaders that do not answer. */
+    /** Like {@link #send}, but omits the partitions of leaders that do not answer. */
     <T> CompletableFuture<Answers<Map<TopicPartition, T>>> sendToAnswering(
             Set<TopicPartition> partitions,
             BiFunction<Integer, Set<TopicPartition>, CompletableFuture<Map<TopicPartition, T>>> request) {
@@ -43,13 +43,13 @@ record LeaderRouter(RequestRouter router) {
                     leaders.forEach((leader, led) -> sent.put(leader, request.apply(leader, led)));
                     return sent;
                 }))
-                .thenApply(answers -> answers.map(LeaderRouter::joined));
+                .thenApply(answers -> answers.map(LeaderRouter::union));
     }
 
-    private static <T> Map<TopicPartition, T> joined(List<Map<TopicPartition, T>> answers) {
-        Map<TopicPartition, T> joined = new TreeMap<>();
-        answers.forEach(joined::putAll);
-        return joined;
+    private static <T> Map<TopicPartition, T> union(List<Map<TopicPartition, T>> answers) {
+        Map<TopicPartition, T> union = new TreeMap<>();
+        answers.forEach(union::putAll);
+        return union;
     }
 
     /** The partitions that have a leader, by leader. */

@@ -8,17 +8,18 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads the offsets and timestamps of partitions' logs from their leaders, and the sizes of all replicas. A partition
- * that does not exist or has no leader is absent from the offsets and timestamps. Results fail as those of {@link
- * Admin} do.
+ * that does not exist or has no leader is absent from the offsets and timestamps. Futures fail as described in {@link
+ * Admin}.
  */
 public interface LogAdmin {
 
     /**
-     * The offset of the oldest record of each log, or the log end offset of an empty log; of the leaders that answer.
+     * The offset of the oldest record of each log, or the log end offset of an empty log. Omits leaders that do not
+     * answer.
      */
     CompletableFuture<Answers<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions);
 
-    /** The log end offset of each log: the offset of the next record; of the leaders that answer. */
+    /** The log end offset of each log: the offset of the next record. Omits leaders that do not answer. */
     CompletableFuture<Answers<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions);
 
     /** The offset of the first record with this timestamp or a later one; a log without such a record is absent. */
@@ -48,8 +49,8 @@ public interface LogAdmin {
     record ReplicaBatches(long highWatermark, List<StoredBatch> batches) {}
 
     /**
-     * The batches of one broker's replicas from an offset of each, whether or not they lead. A replica that the broker
-     * cannot read from there is absent: one that has been deleted, or does not have the offset yet or any more.
+     * Reads one broker's replicas, leaders and followers alike, each from its given offset. Omits a replica that has
+     * been deleted or whose offset is out of range.
      *
      * @param maxBytes how much to read of each replica; at least one batch is read
      * @param waitMs how long the broker may wait for the first new batch
@@ -69,8 +70,8 @@ public interface LogAdmin {
     CompletableFuture<List<LogDirDescription>> directories(int broker);
 
     /**
-     * The segments of each log, oldest first, with what retention does with them. Fails with
-     * {@link io.moldau.protocol.api.ErrorCode#UNSUPPORTED_VERSION} on Kafka brokers, which do not tell.
+     * The segments of each log, oldest first, with their retention status. Fails with
+     * {@link io.moldau.protocol.api.ErrorCode#UNSUPPORTED_VERSION} on Kafka brokers, which lack this API.
      */
     CompletableFuture<Map<TopicPartition, List<SegmentDescription>>> segments(Collection<TopicPartition> partitions);
 

@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param online false when the disk has failed; such a directory has no replicas here
  * @param totalBytes the size of its disk; -1 when the broker does not report it
- * @param usableBytes what is free on that disk; -1 when the broker does not report it
+ * @param usableBytes the free space on that disk; -1 when the broker does not report it
  * @param replicas the replicas in the directory
  */
 public record LogDirDescription(

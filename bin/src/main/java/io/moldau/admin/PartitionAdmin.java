@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Moves replicas and leadership between brokers. Results fail as those of {@link Admin} do. */
+/** Moves replicas and leadership between brokers. Futures fail as described in {@link Admin}. */
 public interface PartitionAdmin {
 
     /**
-     * A reassignment that has not ended.
+     * A reassignment in progress.
      *
-     * @param replicas the present replicas, those that are added and removed included; the preferred leader first
+     * @param replicas the present replicas, including the adding and the removing ones; the preferred leader first
      * @param adding brokers whose new replica is still copying
      * @param removing brokers that lose their replica when all new ones are in sync
      */
@@ -30,7 +30,7 @@ public interface PartitionAdmin {
         }
     }
 
-    /** Every reassignment that has not ended, by partition. */
+    /** Every reassignment in progress, by partition. */
     CompletableFuture<Map<TopicPartition, Reassignment>> reassignments();
 
     /**

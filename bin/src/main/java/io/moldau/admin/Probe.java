@@ -12,7 +12,7 @@ public sealed interface Probe {
      * @param broker its id; null when it does not say
      * @param cluster the id of its cluster; null when it reports none
      * @param controller the broker that it regards as the controller; -1 for none, and null from a cluster whose
-     *     controllers are no brokers (KRaft)
+     *     controllers are not brokers (KRaft)
      * @param apis the versions of each API that it supports, by the API's number
      * @param aheadMs how far its clock is ahead of this machine's, negative if it is behind; null from Kafka brokers,
      *     which do not report it
@@ -45,7 +45,7 @@ public sealed interface Probe {
         REFUSED,
         /** Nothing came back in time. */
         TIMEOUT,
-        /** The connection was opened, but what answers there is no broker, or expects an encrypted connection. */
+        /** The connection was opened, but the peer is not a broker, or expects an encrypted connection. */
         NO_BROKER
     }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 public interface ProbeAdmin {
 
     /**
-     * Opens a connection to the address of a broker, as clients do, and asks which broker answers. Never fails: that
-     * the address cannot be used is a result.
+     * Opens a connection to the address of a broker, as clients do, and asks which broker answers. Never fails: an
+     * unusable address yields {@link Probe.Failed}.
      */
     CompletableFuture<Probe> probe(BrokerDescription broker);
 }

@@ -1,7 +1,7 @@
 package io.moldau.admin;
 
 /**
- * What the leader of a partition remembers of a producer.
+ * A producer's state on the leader of a partition.
  *
  * @param lastSequence of its last batch, or −1
  * @param coordinatorEpoch of the last transaction marker, or −1

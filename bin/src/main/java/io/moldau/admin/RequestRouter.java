@@ -47,13 +47,13 @@ final class RequestRouter {
     /** The delay before a retry after a transient error. */
     private static final long RETRY_MS = 100;
 
-    /** How long to wait for a broker that others can answer without, or that is not in the cluster. */
+    /** How long to wait for a broker that is missing from the metadata, or that a partial result can omit. */
     private static final int PATIENCE_MS = 5_000;
 
-    /** How long the last attempt may take that begins when this time is over. */
+    /** The minimum time for an attempt, even if it begins at the deadline. */
     private static final long MIN_PATIENCE_MS = 1_000;
 
-    /** A broker that has not answered by then may hang: another one is asked as well. */
+    /** After this time without a response, the router sends the request to a second broker as well. */
     private static final int SECOND_REQUEST_MS = 1_000;
 
     /** Later versions look up many coordinators at once, in other fields. */
@@ -69,7 +69,7 @@ final class RequestRouter {
     /** Requests whose broker is not known yet. A user sends a few at a time, and each has its deadline. */
     private final List<RoutedRequest<?, ?>> waiting = new ArrayList<>();
 
-    /** Sends through {@code client}, which connects for the first request. */
+    /** Sends through {@code client}, which connects on the first request. */
     RequestRouter(ClusterClient client, Clock clock, ClientConfig config) {
         this.client = client;
         this.loop = client.loop();
@@ -162,29 +162,29 @@ final class RequestRouter {
 
     /**
      * Waits for the answers of several brokers. Asks all of them again while one fails with a retriable error, because
-     * the successors of a broker that has just died have its answer; then does without those that still fail.
+     * other brokers take over from one that has just died. Brokers that fail at the deadline count as missing.
      *
      * @param requests finds the brokers, and sends each its request; on the client's loop
      */
     <T> CompletableFuture<Answers<List<T>>> gather(
             Supplier<CompletableFuture<Map<Integer, CompletableFuture<T>>>> requests) {
         long deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, PATIENCE_MS);
-        return retry(() -> requests.get().thenCompose(sent -> settled(sent, deadlineMs)));
+        return retry(() -> requests.get().thenCompose(sent -> awaitAll(sent, deadlineMs)));
     }
 
-    private <T> CompletableFuture<Answers<List<T>>> settled(Map<Integer, CompletableFuture<T>> sent, long deadlineMs) {
-        Loop.Timer patience = loop.schedule(
+    private <T> CompletableFuture<Answers<List<T>>> awaitAll(Map<Integer, CompletableFuture<T>> sent, long deadlineMs) {
+        Loop.Timer timer = loop.schedule(
                 Math.max(MIN_PATIENCE_MS, deadlineMs - clock.monotonicMs()),
                 () -> sent.forEach((id, answer) -> answer.completeExceptionally(new ApiException(
-                        ErrorCode.REQUEST_TIMED_OUT, new ToBroker(id).silence("no response in time")))));
+                        ErrorCode.REQUEST_TIMED_OUT, new ToBroker(id).noResponseMessage("no response in time")))));
         return CompletableFuture.allOf(sent.values().toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> {
-                    patience.cancel();
+                    timer.cancel();
                     return answers(sent, isPast(deadlineMs));
                 });
     }
 
-    /** @param isLast whether to do without a broker that may answer later */
+    /** @param isLast whether to report a broker with a retriable error as missing instead of retrying */
     private static <T> Answers<List<T>> answers(Map<Integer, CompletableFuture<T>> sent, boolean isLast) {
         List<T> found = new ArrayList<>();
         SortedMap<Integer, String> missing = new TreeMap<>();
@@ -197,7 +197,7 @@ final class RequestRouter {
                         || !refused.error().isRetriable()) {
                     throw e;
                 }
-                missing.put(id, new ToBroker(id).named(refused.getMessage()));
+                missing.put(id, new ToBroker(id).withBrokerName(refused.getMessage()));
             }
         });
         return new Answers<>(found, missing);
@@ -217,13 +217,13 @@ final class RequestRouter {
     private <R extends ApiMessage, T> CompletableFuture<T> send(
             Route route, ApiMessage request, int maxVersion, Class<R> type, Function<R, T> read) {
         RoutedRequest<R, T> routed = new RoutedRequest<>(
-                this, route, request, maxVersion, type, read, clock.monotonicMs() + patienceMs(route));
+                this, route, request, maxVersion, type, read, clock.monotonicMs() + waitLimitMs(route));
         loop.execute(() -> find(routed));
         return routed.answer();
     }
 
-    /** There is always a next controller, but an operator may name a broker that does not exist. */
-    private int patienceMs(Route route) {
+    /** A new controller is always elected, but an operator may name a broker that does not exist. */
+    private int waitLimitMs(Route route) {
         return route instanceof ToBroker ? Math.min(timeoutMs, PATIENCE_MS) : timeoutMs;
     }
 
@@ -250,10 +250,10 @@ final class RequestRouter {
         client.refreshMetadata();
         loop.schedule(Math.max(0, routed.deadlineMs() - clock.monotonicMs()), () -> {
             if (waiting.remove(routed)) {
-                // Not a timeout, after which the request might have succeeded: it was not sent.
+                // The request was never sent; a timeout error would suggest that it may have succeeded.
                 routed.fail(new ApiException(
                         ErrorCode.NETWORK_EXCEPTION,
-                        "the cluster has had no " + routed.route().name() + " for " + patienceMs(routed.route())
+                        "the cluster has had no " + routed.route().name() + " for " + waitLimitMs(routed.route())
                                 + " ms"));
             }
         });
@@ -287,8 +287,7 @@ final class RequestRouter {
                 result.complete(value);
                 return;
             }
-            Throwable reason =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable reason = Futures.unwrap(failure);
             boolean mayPass =
                     reason instanceof ApiException refused && refused.error().isRetriable();
             if (mayPass && !isPast(deadlineMs)) {
@@ -320,15 +319,15 @@ final class RequestRouter {
         };
     }
 
-    /** The same for a request to one broker; it is retriable, because another broker may soon take over. */
+    /** The exception for an unanswered routed request; retriable if another broker may take over. */
     RuntimeException exception(Route route, RpcFailure failure) {
         if (route instanceof ToBroker broker) {
             switch (failure.kind()) {
                 case DISCONNECTED, NO_BROKER -> {
-                    return new ApiException(ErrorCode.NETWORK_EXCEPTION, broker.silence(reason(failure)));
+                    return new ApiException(ErrorCode.NETWORK_EXCEPTION, broker.noResponseMessage(reason(failure)));
                 }
                 case TIMEOUT -> {
-                    return new ApiException(ErrorCode.REQUEST_TIMED_OUT, broker.silence(failure.message()));
+                    return new ApiException(ErrorCode.REQUEST_TIMED_OUT, broker.noResponseMessage(failure.message()));
                 }
                 default -> {}
             }

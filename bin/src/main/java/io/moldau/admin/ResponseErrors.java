@@ -18,7 +18,7 @@ final class ResponseErrors {
         check(code, null);
     }
 
-    /** The same with the broker's error message, if it sent one. */
+    /** Like {@link #check(short)}, with the broker's error message, if it sent one. */
     static void check(short code, @Nullable String message) {
         ErrorCode error = ErrorCode.of(code);
         if (error != ErrorCode.NONE) {

@@ -66,13 +66,13 @@ sealed interface Route {
             return "broker " + id;
         }
 
-        /** A sentence about the broker that does not answer. */
-        String silence(String reason) {
+        /** The error message for a missing response. */
+        String noResponseMessage(String reason) {
             return name() + " does not answer: " + reason;
         }
 
-        /** The message of an error, which names the broker unless it does so already. */
-        String named(@Nullable String message) {
+        /** Prefixes an error message with the broker's name, unless it begins with that name. */
+        String withBrokerName(@Nullable String message) {
             return message != null && message.startsWith(name() + " ") ? message : name() + ": " + message;
         }
     }

@@ -1,14 +1,15 @@
 package io.moldau.admin;
 
 /**
- * A segment of a partition's log, and what retention does with it.
+ * A segment of a partition's log, and its retention status.
  *
  * @param endOffset exclusive
  * @param newestMs the largest timestamp of its records, or -1 without records
  * @param ageStartMs the time from which its age counts; earlier than {@code newestMs} if that lies in the future
- * @param reason why it goes or stays, as the broker names it, such as {@code WITHIN_LIMITS}
- * @param dueMs from when on its age lets it go; -1 if age does not matter
- * @param bytesUntilDue how much the log has to grow until its size lets it go; -1 if size does not matter
+ * @param reason why retention deletes or keeps it, as the broker names it, such as {@code WITHIN_LIMITS}
+ * @param dueMs when time-based retention may delete it; -1 if age does not matter
+ * @param bytesUntilDue how much the log has to grow until size-based retention may delete it; -1 if size does not
+ *     matter
  */
 public record SegmentDescription(
         long baseOffset,

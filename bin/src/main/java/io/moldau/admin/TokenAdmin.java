@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The delegation tokens of a cluster. Results fail as those of {@link Admin} do. Periods are in milliseconds. */
+/** The delegation tokens of a cluster. Futures fail as described in {@link Admin}. Periods are in milliseconds. */
 public interface TokenAdmin {
 
-    /** A token with its secret. No holder changes the array. */
+    /** A token with its secret. Callers must not modify the array. */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and toString must not show the secret
     record Issued(DelegationToken token, byte[] hmac) {}
 

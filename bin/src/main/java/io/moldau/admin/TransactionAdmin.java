@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Administers the transactions of a cluster. Results fail as those of {@link Admin} do. */
+/** Administers the transactions of a cluster. Futures fail as described in {@link Admin}. */
 public interface TransactionAdmin {
 
     /** The last transaction of every transactional id whose coordinator answers, sorted by id. */
@@ -24,7 +24,7 @@ public interface TransactionAdmin {
      */
     CompletableFuture<Map<TopicPartition, List<ProducerDescription>>> producers(Collection<TopicPartition> partitions);
 
-    /** The same from the replicas of one broker; fails if it has none of a partition. */
+    /** The producers that one broker's replicas remember; fails if the broker does not host one of the partitions. */
     CompletableFuture<Map<TopicPartition, List<ProducerDescription>>> producers(
             int broker, Collection<TopicPartition> partitions);
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The SCRAM credentials of a cluster's users. Results fail as those of {@link Admin} do. */
+/** The SCRAM credentials of a cluster's users. Futures fail as described in {@link Admin}. */
 public interface UserAdmin {
 
     /** A password for one mechanism. It does not leave this process: the cluster receives a salted hash. */

@@ -10,8 +10,8 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
- * Every command by its words. Only the command that runs is built: reading the annotations of all of them would take
- * longer than most of them run.
+ * All commands by name, such as "topic list". Only the command that runs is built: reading the annotations of all of
+ * them would take longer than most of them run.
  */
 final class Catalogue {
 
@@ -23,7 +23,7 @@ final class Catalogue {
      */
     record Entry(String words, String summary, Function<Console, Callable<Integer>> create) {
 
-        /** Whether it stands in for a tool of Kafka's, which have one exit code for every failure. */
+        /** Whether it stands in for one of Kafka's tools, which exit with 1 for every failure. */
         boolean isKafkaTool() {
             return words.startsWith("kafka-");
         }
@@ -49,7 +49,7 @@ final class Catalogue {
         return Optional.empty();
     }
 
-    /** The commands that users know, in the order of the overview. */
+    /** The commands that are not hidden, in the order of the overview. */
     List<Entry> shown() {
         return entries.values().stream().filter(e -> !e.summary().isEmpty()).toList();
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 public final class ClusterOptions {
 
     private static final String SERVERS = "bootstrap.servers";
-    private static final String HERE = "localhost:9092";
+    private static final String DEFAULT_SERVERS = "localhost:9092";
     private static final String FILE = "--command-config";
     private static final String SHORT_FILE = "--config";
 
@@ -45,7 +45,7 @@ public final class ClusterOptions {
     private @Nullable Path file;
 
     /**
-     * The arguments with {@code --command-config} for each {@code --config} that names a file. The parser cannot have
+     * Replaces each {@code --config} that names a file with {@code --command-config}. The parser cannot have
      * both names, as the commands for topics take {@code --config key=value}, too.
      */
     static List<String> expanded(List<String> arguments, CommandSpec command) {
@@ -66,7 +66,7 @@ public final class ClusterOptions {
 
     /** The bootstrap servers. */
     public String bootstrap(Console console) {
-        return properties(console).getOrDefault(SERVERS, HERE);
+        return properties(console).getOrDefault(SERVERS, DEFAULT_SERVERS);
     }
 
     /**
@@ -77,10 +77,10 @@ public final class ClusterOptions {
      */
     public Map<String, String> properties(Console console) {
         Map<String, String> environment = console.environment();
-        Map<String, String> all = new LinkedHashMap<>(Map.of(SERVERS, HERE));
-        String usual = environment.getOrDefault("MOLDAU_PROFILE", "");
-        if (profile == null && !usual.isEmpty()) {
-            all.putAll(Profiles.read(usual, environment));
+        Map<String, String> all = new LinkedHashMap<>(Map.of(SERVERS, DEFAULT_SERVERS));
+        String defaultProfile = environment.getOrDefault("MOLDAU_PROFILE", "");
+        if (profile == null && !defaultProfile.isEmpty()) {
+            all.putAll(Profiles.read(defaultProfile, environment));
         }
         if (environment.containsKey("MOLDAU_BOOTSTRAP")) {
             all.put(SERVERS, environment.get("MOLDAU_BOOTSTRAP"));

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code moldau completion}: a script with every command and option in it, so that a shell completes those at once.
- * Only names of the cluster take a process, {@link Names}.
+ * Only to complete the name of a topic or another resource does it start a process: {@link Names}.
  */
 @Command(
         description = {
@@ -100,7 +100,7 @@ final class Completion implements Callable<Integer> {
                         parameters);
     }
 
-    /** What can take the place of a label in the help: a kind of {@link Names}, words, or null for anything. */
+    /** The completions for a parameter label: a kind of {@link Names}, words, or null for anything. */
     private static @Nullable String kind(String label) {
         String plain = label.replaceAll("[<>]", "");
         for (Names.Kind kind : Names.Kind.values()) {

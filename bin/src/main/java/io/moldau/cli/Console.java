@@ -26,8 +26,8 @@ public record Console(
         boolean isTerminal) {
 
     /**
-     * Prints bytes that any client may have written: as they are into a file or a pipe; on a terminal, which would obey
-     * control characters, with these shown as {@code \\x1b}, except for line ends and tabs.
+     * Prints bytes that any client may have written. A file or a pipe gets them unchanged. For a terminal, escapes all
+     * control characters except line ends and tabs.
      */
     public void print(byte[] bytes) {
         if (isTerminal) {

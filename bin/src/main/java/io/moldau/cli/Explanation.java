@@ -21,7 +21,7 @@ final class Explanation {
 
     /** One or more lines, without a stack trace. */
     static String of(Throwable failure) {
-        Throwable cause = unwrapped(failure);
+        Throwable cause = unwrap(failure);
         if (cause instanceof UnreachableException) {
             return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port"
                     + "\nA listener with TLS or SASL needs client properties: --config FILE";
@@ -37,12 +37,12 @@ final class Explanation {
             return String.valueOf(cause.getMessage());
         }
         if (cause instanceof IOException) {
-            return named(cause);
+            return classAndMessage(cause);
         }
-        return "unexpected " + named(cause) + "\nThis is a defect. It happened at " + origin(cause);
+        return "unexpected " + classAndMessage(cause) + "\nThis is a defect. It happened at " + origin(cause);
     }
 
-    private static Throwable unwrapped(Throwable failure) {
+    private static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null
                 && (cause instanceof CompletionException
@@ -50,14 +50,14 @@ final class Explanation {
                         || cause instanceof UncheckedIOException)) {
             cause = cause.getCause();
         }
-        BindException taken = find(BindException.class, cause);
-        return taken == null
+        BindException bindFailure = find(BindException.class, cause);
+        return bindFailure == null
                 ? cause
                 : new Failure(
-                        "cannot listen: " + taken.getMessage()
+                        "cannot listen: " + bindFailure.getMessage()
                                 + "\nAnother broker may be running: stop it with moldau broker stop, or choose another"
                                 + " port",
-                        taken);
+                        bindFailure);
     }
 
     private static <T extends Throwable> @Nullable T find(Class<T> type, Throwable failure) {
@@ -85,7 +85,7 @@ final class Explanation {
     }
 
     /** The message alone may be just a path. */
-    private static String named(Throwable cause) {
+    private static String classAndMessage(Throwable cause) {
         String message = cause.getMessage();
         return cause.getClass().getSimpleName() + (message == null ? "" : ": " + message);
     }

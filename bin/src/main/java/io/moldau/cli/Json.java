@@ -30,7 +30,7 @@ public final class Json {
 
     private Json() {}
 
-    /** A terminal obeys U+007F to U+009F as well, which JSON allows in text. */
+    /** Also escapes U+007F to U+009F, which JSON allows in strings but a terminal interprets. */
     private static final class ControlEscapes extends CharacterEscapes {
 
         private static final long serialVersionUID = 1L;
@@ -52,7 +52,7 @@ public final class Json {
 
     /** Prints one document on one line. */
     public static void print(Object value, PrintStream out) {
-        write(value, new Parts(out));
+        write(value, new StreamWriter(out));
         out.println();
     }
 
@@ -71,12 +71,12 @@ public final class Json {
         }
     }
 
-    /** Passes on each part of a document: a whole one may be large. Flushes nothing, as many documents may follow. */
-    private static final class Parts extends Writer {
+    /** Streams a document, which may be large. Flushes nothing, as many documents may follow. */
+    private static final class StreamWriter extends Writer {
 
         private final PrintStream out;
 
-        Parts(PrintStream out) {
+        StreamWriter(PrintStream out) {
             this.out = out;
         }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps log lines until a thread of its own has written them: a loop never waits for a disk or for the reader of the
- * standard output. While these are too slow, lines of level INFO and below are left out and counted; the last fifth of
+ * standard output. While the output is too slow, it drops and counts lines of level INFO and below; the last fifth of
  * the queue is for warnings and errors.
  */
 final class LogQueue extends AsyncAppender {
@@ -21,7 +21,7 @@ final class LogQueue extends AsyncAppender {
     /** Enough for a failover of 10,000 partitions; 20 MB when it is full. */
     private static final int LINES = 1 << 16;
 
-    private final AtomicInteger leftOut = new AtomicInteger();
+    private final AtomicInteger droppedLines = new AtomicInteger();
 
     /** Writes to all {@code targets}; from then on the queue owns them. */
     LogQueue(LoggerContext context, List<? extends Appender<ILoggingEvent>> targets) {
@@ -40,7 +40,7 @@ final class LogQueue extends AsyncAppender {
     protected boolean isDiscardable(ILoggingEvent event) {
         boolean discardable = super.isDiscardable(event);
         if (discardable) {
-            leftOut.incrementAndGet();
+            droppedLines.incrementAndGet();
         }
         return discardable;
     }
@@ -58,7 +58,7 @@ final class LogQueue extends AsyncAppender {
 
         @Override
         protected void append(ILoggingEvent event) {
-            int missing = leftOut.getAndSet(0);
+            int missing = droppedLines.getAndSet(0);
             if (missing > 0) {
                 write(new LoggingEvent(
                         LogQueue.class.getName(),

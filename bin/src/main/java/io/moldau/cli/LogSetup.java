@@ -42,7 +42,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String PATTERN = "[%d] %p %m \\(%c\\)%n";
 
     /** One file per hour, as scripts expect, kept for a week and up to a size in total. */
-    private static final String ROLLED = ".%d{yyyy-MM-dd-HH}";
+    private static final String ROLLOVER_SUFFIX = ".%d{yyyy-MM-dd-HH}";
 
     private static final int KEPT_FILES = 7 * 24;
     private static final FileSize KEPT_SIZE = new FileSize(FileSize.GB_COEFFICIENT);
@@ -58,7 +58,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         directory = logs;
     }
 
-    /** Writes the lines that wait, and ends logging. To be called last before the process ends. */
+    /** Writes the queued lines, and ends logging. To be called last before the process ends. */
     public static void close() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.stop();
@@ -111,7 +111,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         appender.setFile(file);
         hourly.setContext(context);
         hourly.setParent(appender);
-        hourly.setFileNamePattern(file + ROLLED);
+        hourly.setFileNamePattern(file + ROLLOVER_SUFFIX);
         hourly.setMaxHistory(KEPT_FILES);
         hourly.setTotalSizeCap(KEPT_SIZE);
         hourly.start();

@@ -40,7 +40,7 @@ public final class Moldau {
         System.exit(run(Console.ofProcess(), arguments));
     }
 
-    /** Runs one command within a process that goes on, and returns what would be the exit code. */
+    /** Runs one command without exiting the process, and returns its exit code. */
     public static int run(Console console, String... arguments) {
         int code = new Moldau(Commands.all(), console).run(Arrays.asList(arguments));
         console.out().flush();

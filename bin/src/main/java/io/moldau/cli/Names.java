@@ -13,8 +13,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code moldau names}: one kind of names, one in a line. {@link Completion} uses it, so names that a terminal would
- * obey, or that would take two lines, are left out.
+ * {@code moldau names}: prints the names of one kind of resource, one per line, for {@link Completion}. Omits names
+ * with control characters.
  */
 final class Names implements Callable<Integer> {
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 public interface Pause {
 
     /** Waits; an interrupt ends the wait and stays set. */
-    void of(Duration duration);
+    void sleep(Duration duration);
 
     /** The wait of a command's process. */
     static void real(Duration duration) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process's output, buffered and in UTF-8. Remembers why a write failed, which a {@link PrintStream} does not tell.
+ * A process's output, buffered and in UTF-8. Remembers why a write failed, which a {@link PrintStream} does not expose.
  */
 final class StandardOutput extends PrintStream {
 
@@ -28,7 +28,7 @@ final class StandardOutput extends PrintStream {
         this.target = target;
     }
 
-    /** Why output is missing. Empty after a reader that wants no more, such as {@code head}, has closed the pipe. */
+    /** Why a write failed. Empty if none did, or if a reader such as {@code head} has closed the pipe. */
     Optional<String> writeError() {
         return Optional.ofNullable(target.failure)
                 .map(failure -> String.valueOf(failure.getMessage()))

@@ -10,12 +10,12 @@ public final class StopRequest implements AutoCloseable {
 
     private final CountDownLatch finished = new CountDownLatch(1);
     private final ExitHook hook;
-    private volatile boolean made;
+    private volatile boolean requested;
 
-    /** @param wakeup ends what the command waits for; runs on a thread of its own */
+    /** @param wakeup interrupts the command's wait; runs on a thread of its own */
     public StopRequest(Runnable wakeup) {
         this.hook = new ExitHook("stop", () -> {
-            made = true;
+            requested = true;
             wakeup.run();
             try {
                 finished.await();
@@ -25,9 +25,9 @@ public final class StopRequest implements AutoCloseable {
         });
     }
 
-    /** Whether the command shall end. Any thread. */
-    public boolean isMade() {
-        return made;
+    /** Whether the command should stop. Any thread. */
+    public boolean isRequested() {
+        return requested;
     }
 
     @Override

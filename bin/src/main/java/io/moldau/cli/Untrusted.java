@@ -3,7 +3,7 @@ package io.moldau.cli;
 import java.util.regex.Pattern;
 
 /**
- * Text that any client chooses, such as the name of a group or a client id, made safe for people to see and to copy.
+ * Escapes client-supplied text, such as a group id or a client id, for terminals and shells.
  */
 public final class Untrusted {
 
@@ -17,12 +17,12 @@ public final class Untrusted {
 
     private Untrusted() {}
 
-    /** The text for a terminal, which would obey control characters: these are shown as {@code \n} or {@code \x1b}. */
+    /** Escapes control characters for a terminal, for example as {@code \n} or {@code \x1b}. */
     public static String visible(String text) {
         return visible(text, CONTROL);
     }
 
-    /** The same for text of several lines, whose line ends and tabs stay. */
+    /** Like {@link #visible(String)}, but keeps line ends and tabs. */
     static String visibleText(String text) {
         return visible(text, CONTROL_IN_TEXT);
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** The options of the commands that can connect to ZooKeeper. */
 public final class ZooKeeperOptions {
-    /** What to check when ZooKeeper does not admit a command. */
+    /** What to check when ZooKeeper rejects the connection. */
     public static final String ADVICE =
             "A secured ensemble needs --zk-tls-config-file or --zk-jaas-file; name an embedded one by its directory";
 

@@ -1,6 +1,6 @@
 /**
  * The command line. {@link io.moldau.cli.Moldau} looks up the first arguments in a catalogue and builds only the
- * command that they name, because most commands should end sooner than the annotations of all of them can be read. Data
+ * command that they name, because reading the annotations of all commands takes longer than most commands run. Data
  * goes to standard output, messages for people to standard error; an error message says what is wrong and how to fix
  * it. Only this package reads files, the environment and the clock.
  */

@@ -37,7 +37,7 @@ final class Api implements Resource {
 
     static final List<String> PATH = List.of("api", "v1");
 
-    /** Where the records of a topic are. */
+    /** The path of a topic's records. */
     static final List<String> MESSAGES_PATH = List.of("api", "v1", "topics", Site.ANY, "messages");
 
     private final Supplier<Admin> admins;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one broker serves over HTTP. The port is open before the broker starts and until it has stopped, so that its
+ * The HTTP endpoints of one broker. The port is open before the broker starts and until it has stopped, so that its
  * state can be seen all the time.
  */
 public final class BrokerHttp implements AutoCloseable {
@@ -60,7 +60,10 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Map<String, String> clientProperties = Map.of();
     private final HttpPort port;
 
-    /** Those of moldau.http.client.config. Visitors do not authenticate, so the port never uses the broker's own. */
+    /**
+     * The properties in moldau.http.client.config. Visitors do not authenticate, so the port never uses the broker's
+     * credentials.
+     */
     private final Map<String, String> credentials;
 
     /** Why the API cannot read the cluster of a started broker, or null. */
@@ -96,8 +99,7 @@ public final class BrokerHttp implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param advertised the configured listeners; the name of one that has none there is known when the broker has
-     *     started
+     * @param advertised the configured listeners; a listener without a host gets its name when the broker has started
      * @return null without an address in the configuration
      * @throws IOException when the address cannot be bound
      */
@@ -114,7 +116,7 @@ public final class BrokerHttp implements AutoCloseable {
         broker = created;
     }
 
-    /** Opens the API: the broker serves clients, of which this port is one. */
+    /** Opens the API: the broker now serves clients, and the API connects as one. */
     public void onStarted(Broker started) {
         names = lowerCase(
                 Stream.concat(names.stream(), started.advertised().stream().map(Endpoint::host)));
@@ -143,7 +145,7 @@ public final class BrokerHttp implements AutoCloseable {
                 "request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
                 "default.api.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
                 "allow.auto.create.topics", "false",
-                // Records may be deleted while they are read; the next ones are those that the log still has.
+                // Records may be deleted while they are read; reading then resumes at the log start offset.
                 "auto.offset.reset", "earliest",
                 "fetch.max.bytes", Integer.toString(FETCH_BYTES),
                 "max.partition.fetch.bytes", Integer.toString(FETCH_BYTES),
@@ -167,7 +169,7 @@ public final class BrokerHttp implements AutoCloseable {
         stopping = true;
     }
 
-    /** The address that it listens at, with the port that it got. */
+    /** The bound address, with the actual port. */
     public HostPort address() {
         return port.address();
     }

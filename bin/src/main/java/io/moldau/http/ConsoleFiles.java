@@ -17,7 +17,7 @@ final class ConsoleFiles implements Resource {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** No dots but the last: a request cannot leave the folder. */
+    /** Allows a dot only before the extension, which prevents path traversal. */
     private static final Pattern OWN = Pattern.compile("/[a-z-]+\\.(html|css|js|svg)");
 
     /** Files of other projects, by the path at which the console's modules import them. */

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks up the lag of the groups that one broker coordinates. Other brokers lead some of their partitions, and one that
- * hangs must not hold up a scrape of this one: readers wait for a moment only, and all of them for the same answer.
+ * hangs must not hold up a scrape of this one: readers share one lookup, and wait for it only briefly.
  * Groups that are behind in thousands of partitions take longer than that; readers then get the previous result.
  */
 final class GroupLagReader implements AutoCloseable {
@@ -29,7 +29,7 @@ final class GroupLagReader implements AutoCloseable {
     /** How old the lag may be when the next answer is late. */
     private static final Duration MAX_AGE_IF_LATE = Duration.ofMinutes(1);
 
-    private record Known(Instant at, List<GroupLag> lags) {}
+    private record CachedLag(Instant at, List<GroupLag> lags) {}
 
     private final Function<Instant, List<GroupLag>> lookup;
     private final Duration maxWait;
@@ -40,8 +40,8 @@ final class GroupLagReader implements AutoCloseable {
         return created;
     });
 
-    private volatile Known known = new Known(Instant.EPOCH, List.of());
-    private Instant askedAt = Instant.EPOCH;
+    private volatile CachedLag cache = new CachedLag(Instant.EPOCH, List.of());
+    private Instant lastLookup = Instant.EPOCH;
     private CompletableFuture<List<GroupLag>> answer = CompletableFuture.completedFuture(List.of());
 
     /**
@@ -64,7 +64,7 @@ final class GroupLagReader implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException e) {
-            Known last = known;
+            CachedLag last = cache;
             if (last.at().isAfter(clock.instant().minus(MAX_AGE_IF_LATE))) {
                 return last.lags();
             }
@@ -77,12 +77,12 @@ final class GroupLagReader implements AutoCloseable {
 
     private synchronized CompletableFuture<List<GroupLag>> latest() {
         Instant now = clock.instant();
-        if (answer.isDone() && askedAt.isBefore(now.minus(MAX_AGE))) {
-            askedAt = now;
+        if (answer.isDone() && lastLookup.isBefore(now.minus(MAX_AGE))) {
+            lastLookup = now;
             answer = CompletableFuture.supplyAsync(
                     () -> {
-                        known = new Known(now, lookup.apply(now));
-                        return known.lags();
+                        cache = new CachedLag(now, lookup.apply(now));
+                        return cache.lags();
                     },
                     thread);
         }

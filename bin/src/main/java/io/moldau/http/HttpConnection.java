@@ -49,12 +49,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** How long a client may take to send its next request, and to have it answered and read the answer. */
+    /**
+     * How long a client may take to send its next request; also the limit from a request until the client has read the
+     * response.
+     */
     private static final int TIMEOUT_SECONDS = 60;
 
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
-    /** Scripts and styles from this port alone, no frames around it, and no guessing of types. */
+    /** Allows scripts and styles from this origin only, and forbids framing. */
     private static final String CONTENT_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -205,13 +208,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Asks the resource and writes its reply, on any thread; an exception of the resource becomes a reply, too. */
     private static FullHttpResponse response(Route route, Query query, ResponseOptions options) {
         try {
-            return written(route.resource().get(query), options);
+            return encode(route.resource().get(query), options);
         } catch (RuntimeException e) {
-            return written(reply(e), options);
+            return encode(reply(e), options);
         }
     }
 
-    private static FullHttpResponse written(Reply reply, ResponseOptions options) {
+    private static FullHttpResponse encode(Reply reply, ResponseOptions options) {
         ByteBuf body = Unpooled.buffer();
         try (OutputStream bytes = new ByteBufOutputStream(body);
                 OutputStream out = options.compressed() ? new FastGzip(bytes) : bytes) {
@@ -244,7 +247,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return response;
     }
 
-    /** Text of metrics becomes 20 times smaller at the lowest level already. */
+    /** Uses the fastest level, which already shrinks metrics twentyfold. */
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
             super(out, 8 << 10);
@@ -289,7 +292,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             @Nullable Throwable error) {
         FullHttpResponse response = found != null
                 ? found
-                : written(reply(error == null ? new IllegalStateException("no response") : error), options);
+                : encode(reply(error == null ? new IllegalStateException("no response") : error), options);
         int size = response.content().readableBytes();
         if (!limits.addPending(size)) {
             context.close();

@@ -54,7 +54,7 @@ public final class HttpPort implements AutoCloseable {
      * Listens at an address.
      *
      * @param wanted port 0 takes a free one
-     * @param hosts guards the routes that are not open to every name
+     * @param hosts guards the routes that are not public
      * @throws IOException when the address cannot be bound
      * @throws StartupException when the host has no address
      */
@@ -109,7 +109,7 @@ public final class HttpPort implements AutoCloseable {
         return failure;
     }
 
-    /** The address that it listens at, with the port that it got. */
+    /** The bound address, with the actual port. */
     public HostPort address() {
         return address;
     }

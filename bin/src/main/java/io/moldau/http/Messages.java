@@ -32,7 +32,7 @@ final class Messages implements Resource {
         this.clock = clock;
     }
 
-    /** Takes the place of the messages where they must not be shown. */
+    /** The response when moldau.http.messages.enable is false. */
     static Reply refuse(Query query) {
         return Reply.error(
                 HttpResponseStatus.FORBIDDEN,

@@ -3,7 +3,7 @@ package io.moldau.http;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Bounds what all connections of a port have together. On the port's loop. */
+/** Limits the connections of a port, and their unsent bytes. On the port's loop. */
 final class PortLimits {
 
     private static final int MAX_CONNECTIONS = 256;
@@ -15,8 +15,8 @@ final class PortLimits {
     private long pendingBytes;
 
     /**
-     * Adds a connection. When there are too many it takes the place of the one that has been without a request for
-     * longest: clients that open connections and are silent must not keep out a health check.
+     * Adds a connection. At the limit it evicts the connection that has been idle longest: clients that open
+     * connections and are silent must not keep out a health check.
      */
     void opened(HttpConnection connection) {
         if (open.size() >= MAX_CONNECTIONS) {

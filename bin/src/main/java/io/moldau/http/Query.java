@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The address of a request.
+ * The path and the parameters of a request.
  *
  * @param path the decoded parts between slashes; the name of a group may have a slash of its own
  * @param parameters the last value of each parameter
@@ -43,7 +43,7 @@ record Query(List<String> path, Map<String, String> parameters) {
     /**
      * A parameter that is a whole number.
      *
-     * @throws HttpException when it is none, or outside of the bounds
+     * @throws HttpException when it is not a number, or out of bounds
      */
     int number(String name, int low, int high, int otherwise) {
         String text = parameter(name).orElse(Integer.toString(otherwise));

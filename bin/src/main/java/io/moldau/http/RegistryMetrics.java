@@ -86,7 +86,7 @@ final class RegistryMetrics {
         } else if (first instanceof Gauge) {
             gauge(metricName(prefix, last), tags, members, RegistryMetrics::numberOf);
             if (last.endsWith(PERCENT)) {
-                // The rules of other collections of dashboards set "percent" apart.
+                // Some dashboards expect the suffix "_percent".
                 gauge(withPercent(prefix, last), tags, members, RegistryMetrics::numberOf);
             }
         } else if (first instanceof Counting) {
@@ -103,7 +103,7 @@ final class RegistryMetrics {
         }
     }
 
-    /** The rules of other collections of dashboards show these; an attribute is a family. */
+    /** Writes one family for each attribute of the MBeans, as some dashboards expect. */
     private void attributes(String prefix, int tags, List<Map.Entry<String, Metric>> members) {
         Map<String, Map<String, Number>> byAttribute = new TreeMap<>();
         for (Map.Entry<String, Metric> member : members) {

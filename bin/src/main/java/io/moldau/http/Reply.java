@@ -42,7 +42,7 @@ record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integ
                 Set.of());
     }
 
-    /** The same answer, which names the brokers that did not contribute to it. */
+    /** A copy of this reply that names the brokers that did not contribute to it. */
     Reply without(Set<Integer> brokers) {
         return new Reply(status, contentType, body, brokers);
     }

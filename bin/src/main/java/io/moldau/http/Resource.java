@@ -7,8 +7,8 @@ interface Resource {
     /**
      * The answer to a request.
      *
-     * @throws HttpException with the status for what the client asked wrongly
-     * @throws io.moldau.protocol.api.ApiException what a broker answered; the client receives a matching status
+     * @throws HttpException for an invalid request
+     * @throws io.moldau.protocol.api.ApiException if a broker returned an error; the client receives a matching status
      */
     Reply get(Query query);
 }

@@ -3,7 +3,7 @@ package io.moldau.http;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Which resource answers which path. */
+/** The routing table of an HTTP port. */
 record Site(List<Route> routes) {
 
     /**
@@ -24,7 +24,7 @@ record Site(List<Route> routes) {
         }
     }
 
-    /** A part of a path that is a name. */
+    /** The wildcard for one path segment. */
     static final String ANY = "*";
 
     /**

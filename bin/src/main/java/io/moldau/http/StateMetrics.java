@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Writes what no MBean of Kafka shows: free disk space, and the topics, brokers and lag of groups with the names of
  * kafka_exporter and KMinion, which dashboards, alerts and autoscalers use. Those exporters run once per cluster, while
  * every broker has these metrics: each writes the partitions that it leads and the groups that it coordinates, and the
- * controller writes what is true of the cluster, so that everything is there once.
+ * controller writes the cluster-wide metrics, so that each sample appears once.
  */
 final class StateMetrics {
 
@@ -47,7 +47,7 @@ final class StateMetrics {
         metrics.kminion(snapshot.replicas().values(), lags);
     }
 
-    /** A directory whose disk does not answer has no sample; others show whether it is offline. */
+    /** A directory whose disk does not answer has no sample; other metrics show whether it is offline. */
     private void disks(List<LogDirRow> directories, String name, ToLongFunction<File> bytes) {
         String metric = "moldau_log_dir_" + name + "_bytes";
         out.family(metric, Family.GAUGE, "Size of the disk of a log directory: " + name);

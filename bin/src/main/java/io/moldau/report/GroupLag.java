@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 /** The lag of a group in the partitions in which it has committed offsets. */
 public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
-    /** Groups that are looked up at the same time. */
-    private static final int AT_ONCE = 100;
+    /** The maximum number of concurrent lookups. */
+    private static final int MAX_CONCURRENT_LOOKUPS = 100;
 
-    /** Asks for the lag of several groups, as of {@code now}; cheaper than for each of them. */
+    /** Asks for the lag of several groups, as of {@code now}; cheaper than one lookup per group. */
     public static Answers<List<GroupLag>> of(Admin admin, Answers<List<GroupListing>> groups, Instant now) {
         LogAdmin logs = admin.logs();
         List<Map<TopicPartition, Long>> committed =
                 forEach(groups.found(), group -> admin.groups().committed(group.group()));
         Set<TopicPartition> partitions = new TreeSet<>();
         committed.forEach(offsets -> partitions.addAll(offsets.keySet()));
-        // One lookup for all groups: a leader that hangs is waited for once.
+        // One lookup for all groups: a leader that hangs causes only one wait.
         return groups.with(LogRange.of(logs, partitions), (listings, range) -> {
             List<List<PartitionLag>> lags =
                     forEach(committed, offsets -> PartitionLag.of(logs, range, offsets.keySet(), offsets, now));
@@ -45,8 +45,8 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
     private static <T, R> List<R> forEach(List<T> all, Function<T, CompletableFuture<R>> request) {
         List<R> results = new ArrayList<>(all.size());
-        for (int from = 0; from < all.size(); from += AT_ONCE) {
-            all.subList(from, Math.min(all.size(), from + AT_ONCE)).stream()
+        for (int from = 0; from < all.size(); from += MAX_CONCURRENT_LOOKUPS) {
+            all.subList(from, Math.min(all.size(), from + MAX_CONCURRENT_LOOKUPS)).stream()
                     .map(request)
                     .toList()
                     .forEach(sent -> results.add(ClusterOptions.await(sent)));

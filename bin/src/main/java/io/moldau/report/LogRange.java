@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The offsets that logs have. A partition without a leader, or whose leader does not answer, is in neither map.
+ * The start and end offsets of logs. A partition without a leader, or whose leader does not answer, is in neither map.
  *
  * @param starts offset of the oldest record
  * @param ends offset that the next record will have

@@ -35,7 +35,7 @@ public record PartitionLag(
         return ClusterOptions.await(of(admin.logs(), range, partitions, committed, now));
     }
 
-    /** The same for logs whose range is known already. */
+    /** Looks up the lag in logs whose range is known already. */
     static CompletableFuture<List<PartitionLag>> of(
             LogAdmin logs,
             LogRange range,

@@ -99,7 +99,7 @@ public final class AclCheck extends AdminCommand {
         return image;
     }
 
-    /** Kafka's brokers say whether the two keys are set, but not to what. */
+    /** Kafka's brokers report whether the two authorizer keys are set, but hide their values. */
     private static AuthorizerConfig config(Admin admin, Console console) {
         List<String> keys = List.of(AuthorizerConfig.SUPER_USERS, AuthorizerConfig.ALLOW_IF_NO_ACL);
         Map<String, String> known = new HashMap<>();

@@ -23,7 +23,7 @@ final class AclText {
     }
 
     /**
-     * An address in the one spelling that brokers compare ACLs with.
+     * An address in the canonical form that brokers match ACLs against.
      *
      * @throws Failure for a host name or a network: such an ACL would never apply
      */

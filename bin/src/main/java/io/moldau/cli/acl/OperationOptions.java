@@ -65,7 +65,7 @@ public final class OperationOptions {
         return operations;
     }
 
-    /** The same, but refuses a type that the roles do not use. */
+    /** Like {@link #on}, but refuses a type that the roles do not use. */
     Set<AclOperation> requiredOn(ResourceType type) {
         Set<AclOperation> operations = on(type);
         if (operations.isEmpty()) {

@@ -62,7 +62,7 @@ public final class ResourceOptions {
     }
 
     /**
-     * The same for a command that needs a resource.
+     * Like {@link #patterns}, for a command that needs a resource.
      *
      * @throws Failure if there is none
      */

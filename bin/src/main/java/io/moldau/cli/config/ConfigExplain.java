@@ -17,6 +17,7 @@ import io.moldau.config.ConfigEntry.Synonym;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.KeyTable;
+import io.moldau.config.UpdateScope;
 import io.moldau.report.ConfigReport;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class ConfigExplain extends AdminCommand {
         ConfigKey key = KeyFinder.find(table, name);
         ConfigValue value =
                 subject.map(chosen -> inForce(admin, chosen, key.name())).orElse(null);
-        String change = table == KeyTable.topic() ? ChangeRule.ofTopic(key) : ChangeRule.ofBroker(key);
+        String change = table == KeyTable.topic() ? howToChangeTopic(key) : howToChangeBroker(key);
         if (format.format() == Format.JSON) {
             printJson(key, change, value, console.out());
         } else {
@@ -142,7 +143,7 @@ public final class ConfigExplain extends AdminCommand {
         listing.print(Format.TEXT, out);
     }
 
-    /** The sources that can set a value for this resource, strongest first. */
+    /** The sources that can set a value for this resource, highest precedence first. */
     private static List<ConfigSource> layersOf(ConfigResource subject) {
         List<ConfigSource> layers = new ArrayList<>();
         if (subject.type() == ConfigResource.Type.TOPIC) {
@@ -192,5 +193,26 @@ public final class ConfigExplain extends AdminCommand {
         }
         document.put("layers", layers.maps());
         Json.print(document, out);
+    }
+
+    private static String howToChangeTopic(ConfigKey key) {
+        return key.isEffective()
+                ? "at once: moldau config set " + key.name() + "=<value> --topic <topic>"
+                : "stored with the topic, and without effect in Moldau so far";
+    }
+
+    private static String howToChangeBroker(ConfigKey key) {
+        String command = "moldau config set " + key.name() + "=<value> "
+                + (key.scope() == UpdateScope.PER_BROKER ? "--broker <id>" : "--broker <id> or --broker-defaults");
+        return switch (key.effect()) {
+            case NONE -> "accepted, and without effect in Moldau so far";
+            case REFUSED -> "only the default is accepted";
+            case FROM_FILE -> "in the broker's properties file, then restart the broker";
+            case AT_START ->
+                key.scope() == UpdateScope.READ_ONLY
+                        ? "in the broker's properties file, then restart the broker"
+                        : command + ", then restart the broker";
+            case AT_ONCE -> "at once: " + command;
+        };
     }
 }

@@ -18,7 +18,7 @@ final class KeyFinder {
         return resource.type() == ConfigResource.Type.TOPIC ? KeyTable.topic() : KeyTable.broker();
     }
 
-    /** The table that has the key, or one that is spelt alike; that of topics if both have it. */
+    /** The table that has the key, or a similar key; the topic table if both have it. */
     static KeyTable tableOf(String name) {
         boolean isOfTopics = KeyTable.topic().find(name) != null
                 || (KeyTable.broker().find(name) == null
@@ -54,7 +54,7 @@ final class KeyFinder {
                 .or(() -> similar(table, name));
     }
 
-    /** The topic's name of a broker's key, and the reverse: retention.ms and log.retention.ms. */
+    /** The topic-level synonym of a broker key, or the reverse: retention.ms and log.retention.ms. */
     private static Optional<String> counterpart(KeyTable table, String name) {
         if (table == KeyTable.topic()) {
             return table.keys().stream()

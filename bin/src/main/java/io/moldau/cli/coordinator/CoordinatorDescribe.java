@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         description = {
             "Shows how far checkpoints cover the logs of coordinators, and how long their last recovery took.",
-            "TAIL counts the offsets behind the last checkpoint: the next recovery replays no more records than that."
+            "TAIL counts the offsets after the last checkpoint: the next recovery replays no more records than that."
         })
 public final class CoordinatorDescribe extends AdminCommand {
 

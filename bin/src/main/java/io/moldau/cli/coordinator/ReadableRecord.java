@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReadableRecord(String group, String name, String content) {
 
-    private static final String FORGOTTEN = "forgotten";
+    private static final String TOMBSTONE = "forgotten";
     private static final GroupRecordFormat GROUPS = new GroupRecordFormat();
     private static final TransactionRecordFormat TRANSACTIONS = new TransactionRecordFormat();
     private static final ReadableRecord UNKNOWN =
@@ -40,7 +40,7 @@ public record ReadableRecord(String group, String name, String content) {
         return topic.equals(GroupCoordinatorKind.TOPIC) || topic.equals(TransactionCoordinatorKind.TOPIC);
     }
 
-    /** The readable form of a record in such a topic; one that cannot be read says why. */
+    /** The readable form of a record in such a topic; for a malformed record, the content is the error. */
     public static ReadableRecord read(String topic, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
         if (key == null) {
             return UNKNOWN;
@@ -63,7 +63,7 @@ public record ReadableRecord(String group, String name, String content) {
                 "",
                 "transaction/" + record.transactionalId(),
                 metadata == null
-                        ? FORGOTTEN
+                        ? TOMBSTONE
                         : "state=" + metadata.state().shownAs()
                                 + " producer=" + metadata.producer().id()
                                 + " epoch=" + metadata.producer().epoch()
@@ -77,14 +77,14 @@ public record ReadableRecord(String group, String name, String content) {
         if (record instanceof GroupStored stored) {
             return new ReadableRecord(stored.group(), "subscriber/" + stored.group(), content(stored.stored()));
         }
-        if (record instanceof GroupTombstone forgotten) {
-            return new ReadableRecord(forgotten.group(), "subscriber/" + forgotten.group(), FORGOTTEN);
+        if (record instanceof GroupTombstone tombstone) {
+            return new ReadableRecord(tombstone.group(), "subscriber/" + tombstone.group(), TOMBSTONE);
         }
         if (record instanceof OffsetCommitted committed) {
             return commit(committed.group(), committed.topic(), committed.partition(), content(committed.offset()));
         }
-        OffsetTombstone forgotten = (OffsetTombstone) record;
-        return commit(forgotten.group(), forgotten.topic(), forgotten.partition(), FORGOTTEN);
+        OffsetTombstone tombstone = (OffsetTombstone) record;
+        return commit(tombstone.group(), tombstone.topic(), tombstone.partition(), TOMBSTONE);
     }
 
     private static ReadableRecord commit(String group, String topic, int partition, String content) {
@@ -92,10 +92,10 @@ public record ReadableRecord(String group, String name, String content) {
     }
 
     private static String content(StoredGroup group) {
-        String settled = "generation=" + group.generation() + " type=" + group.protocolType();
+        String summary = "generation=" + group.generation() + " type=" + group.protocolType();
         return group.isEmpty()
-                ? settled + " empty"
-                : settled + " protocol=" + group.protocol() + " leader=" + group.leader() + " members="
+                ? summary + " empty"
+                : summary + " protocol=" + group.protocol() + " leader=" + group.leader() + " members="
                         + group.members().stream().map(StoredMember::memberId).collect(Collectors.joining(","));
     }
 

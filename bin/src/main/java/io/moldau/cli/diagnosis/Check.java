@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** One rule about a healthy cluster. The constants of the enums that implement this are all the rules there are. */
+/** One rule about a healthy cluster. Each rule is a constant of an enum that implements this interface. */
 interface Check {
 
-    int NAMED = 3;
+    int MAX_NAMES = 3;
 
     /** The name of the constant. */
     String name();
@@ -39,7 +39,7 @@ interface Check {
 
     /** The first few of many names: "orders-0, orders-1, orders-2 and 7 more". */
     static String some(Collection<?> names) {
-        String first = names.stream().limit(NAMED).map(String::valueOf).collect(Collectors.joining(", "));
-        return names.size() <= NAMED ? first : first + " and " + (names.size() - NAMED) + " more";
+        String first = names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "));
+        return names.size() <= MAX_NAMES ? first : first + " and " + (names.size() - MAX_NAMES) + " more";
     }
 }

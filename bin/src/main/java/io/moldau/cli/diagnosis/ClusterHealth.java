@@ -63,7 +63,7 @@ public final class ClusterHealth implements Callable<Integer> {
             while ((watch || exitWhenHealthy)
                     && !(exitWhenHealthy && report.verdict() == HealthReport.Verdict.HEALTHY)
                     && !console.out().checkError()) {
-                pause.of(INTERVAL);
+                pause.sleep(INTERVAL);
                 HealthReport next = examine(admin);
                 if (!next.equals(report)) {
                     print(next);

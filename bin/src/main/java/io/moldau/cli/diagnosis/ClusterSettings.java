@@ -23,7 +23,7 @@ public record ClusterSettings(
             List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
 
     /**
-     * A limit of the replication.
+     * A replication throttle.
      *
      * @param option names the topic or the broker on a command line
      */
@@ -39,12 +39,12 @@ public record ClusterSettings(
         return value(topics.get(topic), key, otherwise);
     }
 
-    /** The same as a number. */
+    /** A topic's numeric value, or this default when it is not known. */
     long ofTopic(String topic, String key, long otherwise) {
         return Long.parseLong(ofTopic(topic, key, Long.toString(otherwise)));
     }
 
-    /** The number that the first broker with this key has, or this default when none has it. */
+    /** The numeric value on the first broker that has this key, or this default when none has it. */
     long ofAnyBroker(String key, long otherwise) {
         return brokers.values().stream()
                 .filter(values -> values.containsKey(key))
@@ -53,7 +53,7 @@ public record ClusterSettings(
                 .orElse(otherwise);
     }
 
-    /** The limits that are set for topics, and for brokers at run time. */
+    /** The throttles in the settings of topics and in the dynamic settings of brokers. */
     List<Throttle> throttles() {
         List<Throttle> found = new ArrayList<>();
         topics.forEach((topic, values) -> List.of(LEADER_THROTTLE, FOLLOWER_THROTTLE)

@@ -12,7 +12,7 @@ import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
 import java.util.Map;
 
-/** What the logs need on the disks. */
+/** Checks disk space and retention. */
 enum DiskCheck implements Check {
     DISK_ALMOST_FULL {
         @Override

@@ -10,7 +10,7 @@ import io.moldau.admin.Probe.Reason;
 import io.moldau.config.HostPort;
 import java.util.Set;
 
-/** The addresses that brokers give to clients: {@code advertised.listeners}. */
+/** Checks the addresses that brokers give to clients: {@code advertised.listeners}. */
 enum EndpointCheck implements Check {
     WILDCARD_ADDRESS {
         @Override
@@ -44,7 +44,7 @@ enum EndpointCheck implements Check {
         @Override
         void examine(BrokerDescription broker, Facts facts, Findings findings) {
             if (hasFailed(broker, facts, Reason.UNKNOWN_HOST)) {
-                addClosed(
+                addUnreachable(
                         broker,
                         facts,
                         findings,
@@ -60,7 +60,7 @@ enum EndpointCheck implements Check {
         @Override
         void examine(BrokerDescription broker, Facts facts, Findings findings) {
             if (hasFailed(broker, facts, Reason.REFUSED)) {
-                addClosed(
+                addUnreachable(
                         broker,
                         facts,
                         findings,
@@ -156,7 +156,7 @@ enum EndpointCheck implements Check {
     }
 
     /** Reports an unreachable broker, which is worse when it leads partitions. */
-    private static void addClosed(
+    private static void addUnreachable(
             BrokerDescription broker, Facts facts, Findings findings, String problem, String remedy) {
         boolean leads = facts.partitions().values().stream().anyMatch(each -> each.leader() == broker.id());
         findings.add(
@@ -174,7 +174,7 @@ enum EndpointCheck implements Check {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
-    /** A wildcard address fails in one way or another, which is not a finding of its own. */
+    /** Ignores wildcard addresses, which {@link #WILDCARD_ADDRESS} reports. */
     private static boolean hasFailed(BrokerDescription broker, Facts facts, Reason reason) {
         return facts.probes().get(broker.id()) instanceof Failed failed
                 && failed.reason() == reason

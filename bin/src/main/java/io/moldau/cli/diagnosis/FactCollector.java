@@ -15,8 +15,8 @@ import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Pause;
-import io.moldau.cli.diagnosis.Facts.Copying;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
+import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.PartitionLag;
@@ -46,7 +46,7 @@ final class FactCollector {
 
     private static final long HOUR_MS = 3_600_000;
 
-    /** A shorter time would make a forecast from a burst. */
+    /** The window for growth rates; with a shorter one, a burst would distort the forecast. */
     private static final int RATE_HOURS = 24;
 
     /** A topic with a record newer than this counts as in use. */
@@ -74,7 +74,7 @@ final class FactCollector {
         this.pause = pause;
     }
 
-    /** What could not be found out, and why; one sentence each. */
+    /** The facts that are missing, and why; one sentence each. */
     List<String> gaps() {
         return gaps;
     }
@@ -87,9 +87,9 @@ final class FactCollector {
      */
     Facts collect(Set<String> topicKeys) {
         ClusterDescription cluster = ClusterOptions.await(admin.cluster());
-        Map<Integer, CompletableFuture<Probe>> probing = new TreeMap<>();
+        Map<Integer, CompletableFuture<Probe>> pendingProbes = new TreeMap<>();
         cluster.brokers()
-                .forEach(broker -> probing.put(broker.id(), admin.probes().probe(broker)));
+                .forEach(broker -> pendingProbes.put(broker.id(), admin.probes().probe(broker)));
         CompletableFuture<Map<ConfigResource, List<ConfigValue>>> topics = admin.configs()
                 .describe(
                         cluster.topics().stream()
@@ -97,8 +97,8 @@ final class FactCollector {
                                 .toList(),
                         topicKeys);
         Map<Integer, Probe> probes = new TreeMap<>();
-        probing.forEach((id, probe) -> probes.put(id, ClusterOptions.await(probe)));
-        List<Integer> answering = answering(probes);
+        pendingProbes.forEach((id, probe) -> probes.put(id, ClusterOptions.await(probe)));
+        List<Integer> reachableBrokers = reachableBrokers(probes);
         Map<TopicPartition, Reassignment> reassignments = cluster.controller() < 0
                 ? Map.of()
                 : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
@@ -110,13 +110,13 @@ final class FactCollector {
                 cluster,
                 probes,
                 reassignments,
-                copying(cluster, answering),
-                directories(answering),
+                laggingReplicas(cluster, reachableBrokers),
+                directories(reachableBrokers),
                 new ClusterSettings(topicSettings, Map.of()));
     }
 
-    /** The brokers that can be asked; a request to any other would only end with its timeout. */
-    private static List<Integer> answering(Map<Integer, Probe> probes) {
+    /** The reachable brokers; a request to any other would time out. */
+    private static List<Integer> reachableBrokers(Map<Integer, Probe> probes) {
         return probes.entrySet().stream()
                 .filter(probe -> probe.getValue() instanceof Answered answered
                         && (answered.broker() == null || answered.broker().equals(probe.getKey())))
@@ -125,21 +125,22 @@ final class FactCollector {
     }
 
     /**
-     * All facts that the cluster itself has.
+     * All facts that the brokers can provide.
      *
      * @param remote whether the bootstrap servers are other machines
      */
     Facts collectAll(boolean remote) {
         Facts now = collect(TOPIC_KEYS);
-        List<Integer> answering = answering(now.probes());
+        List<Integer> reachableBrokers = reachableBrokers(now.probes());
         Map<TopicPartition, PartitionDescription> partitions = now.partitions();
         List<TopicPartition> led = partitions.entrySet().stream()
-                .filter(partition -> answering.contains(partition.getValue().leader()))
+                .filter(partition ->
+                        reachableBrokers.contains(partition.getValue().leader()))
                 .map(Map.Entry::getKey)
                 .toList();
         long nowMs = now.now().toEpochMilli();
         Map<Integer, Map<String, ConfigValue>> brokers = new TreeMap<>();
-        answering.forEach(id -> brokers.put(
+        reachableBrokers.forEach(id -> brokers.put(
                 id,
                 byKey(awaitOr(
                         "the settings of broker " + id,
@@ -150,7 +151,7 @@ final class FactCollector {
                 now.cluster(),
                 now.probes(),
                 now.reassignments(),
-                now.copying(),
+                now.laggingReplicas(),
                 now.directories(),
                 new ClusterSettings(now.settings().topics(), brokers),
                 remote,
@@ -160,12 +161,12 @@ final class FactCollector {
                                 admin.logs().offsetsAt(led, nowMs + HOUR_MS),
                                 Map.<TopicPartition, Long>of())
                         .keySet()),
-                idleGroups(answering, name -> !partitions.containsKey(name) || led.contains(name), now.now()),
+                idleGroups(reachableBrokers, name -> !partitions.containsKey(name) || led.contains(name), now.now()),
                 null,
                 null);
     }
 
-    /** The records since then, at the average size of those in the log. */
+    /** Estimates each log's growth from the number of records since {@code sinceMs} and their average size. */
     private Map<TopicPartition, Long> bytesPerHour(
             List<TopicPartition> led, List<LogDirDescription> directories, long sinceMs) {
         Map<TopicPartition, Long> recent =
@@ -227,9 +228,9 @@ final class FactCollector {
     }
 
     /** Takes two samples of the replicas outside of their ISR, if there are any. */
-    private List<Copying> copying(ClusterDescription cluster, List<Integer> brokers) {
-        Set<TopicPartition> copied = new TreeSet<>();
-        Map<Integer, List<TopicPartition>> outside = new TreeMap<>();
+    private List<LaggingReplica> laggingReplicas(ClusterDescription cluster, List<Integer> brokers) {
+        Set<TopicPartition> underReplicated = new TreeSet<>();
+        Map<Integer, List<TopicPartition>> outOfSync = new TreeMap<>();
         for (TopicDescription topic : cluster.topics()) {
             for (PartitionDescription partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
@@ -237,22 +238,23 @@ final class FactCollector {
                     if (!partition.inSync().contains(replica)
                             && brokers.contains(replica)
                             && brokers.contains(partition.leader())) {
-                        copied.add(name);
-                        outside.computeIfAbsent(replica, id -> new ArrayList<>())
+                        underReplicated.add(name);
+                        outOfSync
+                                .computeIfAbsent(replica, id -> new ArrayList<>())
                                 .add(name);
                     }
                 }
             }
         }
-        if (outside.isEmpty()) {
+        if (outOfSync.isEmpty()) {
             return List.of();
         }
-        Map<Integer, Map<TopicPartition, Long>> before = ends(outside);
-        Map<TopicPartition, Long> leadersBefore = leaderEnds(copied);
-        pause.of(SAMPLE_INTERVAL);
-        Map<Integer, Map<TopicPartition, Long>> after = ends(outside);
-        Map<TopicPartition, Long> leadersAfter = leaderEnds(copied);
-        List<Copying> copying = new ArrayList<>();
+        Map<Integer, Map<TopicPartition, Long>> before = ends(outOfSync);
+        Map<TopicPartition, Long> leadersBefore = leaderEnds(underReplicated);
+        pause.sleep(SAMPLE_INTERVAL);
+        Map<Integer, Map<TopicPartition, Long>> after = ends(outOfSync);
+        Map<TopicPartition, Long> leadersAfter = leaderEnds(underReplicated);
+        List<LaggingReplica> laggingReplicas = new ArrayList<>();
         after.forEach((broker, ends) -> {
             Map<TopicPartition, Long> missing = new HashMap<>();
             ends.forEach((name, end) -> {
@@ -264,7 +266,7 @@ final class FactCollector {
                     awaitOr("when the records were written", admin.logs().timestampsAt(missing), Map.of());
             ends.forEach((name, end) -> {
                 long endBefore = before.getOrDefault(broker, Map.of()).getOrDefault(name, end);
-                copying.add(new Copying(
+                laggingReplicas.add(new LaggingReplica(
                         name,
                         broker,
                         Math.max(0, leadersAfter.getOrDefault(name, end) - end),
@@ -272,7 +274,7 @@ final class FactCollector {
                         instant(sinceMs.get(name))));
             });
         });
-        return copying;
+        return laggingReplicas;
     }
 
     private static @Nullable Instant instant(@Nullable Long ms) {

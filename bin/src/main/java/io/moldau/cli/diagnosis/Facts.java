@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster at one time, as seen from this machine. What was not asked for, or not answered, is empty: a check then
+ * A cluster at one time, as seen from this machine. A fact that was not collected is empty: a check then
  * finds nothing.
  *
  * @param probes the answer of each live broker at its advertised address, by id
  * @param reassignments those in progress
- * @param copying the replicas outside of their ISR whose broker is alive
+ * @param laggingReplicas the replicas outside of their ISR whose broker is alive
  * @param directories of the brokers that answer
  * @param settings of topics and brokers
  * @param remote whether this machine reached the cluster at an address of another machine
@@ -36,7 +36,7 @@ public record Facts(
         ClusterDescription cluster,
         Map<Integer, Probe> probes,
         Map<TopicPartition, Reassignment> reassignments,
-        List<Copying> copying,
+        List<LaggingReplica> laggingReplicas,
         List<LogDirDescription> directories,
         ClusterSettings settings,
         boolean remote,
@@ -52,7 +52,7 @@ public record Facts(
             ClusterDescription cluster,
             Map<Integer, Probe> probes,
             Map<TopicPartition, Reassignment> reassignments,
-            List<Copying> copying,
+            List<LaggingReplica> laggingReplicas,
             List<LogDirDescription> directories,
             ClusterSettings settings) {
         return new Facts(
@@ -60,7 +60,7 @@ public record Facts(
                 cluster,
                 probes,
                 reassignments,
-                copying,
+                laggingReplicas,
                 directories,
                 settings,
                 false,
@@ -80,33 +80,33 @@ public record Facts(
     public record IdleGroup(String name, List<PartitionLag> lags, boolean grows) {}
 
     /**
-     * A replica that copies from its leader, seen twice.
+     * An out-of-sync follower, sampled twice.
      *
-     * @param behind records that it lacks
-     * @param behindBefore records that it lacked when it was seen first
+     * @param behind its lag in records at the second sample
+     * @param previousLag its lag at the first sample
      * @param since when the first record that it lacks was written; null when that is not known
      */
-    public record Copying(
+    public record LaggingReplica(
             TopicPartition partition,
             int broker,
             long behind,
-            long behindBefore,
+            long previousLag,
             @Nullable Instant since) {
 
         /** Whether it made no progress between the two samples. */
         boolean isStuck() {
-            return behind > 0 && behind >= behindBefore;
+            return behind > 0 && behind >= previousLag;
         }
     }
 
-    /** The same facts with those of ZooKeeper and of this machine. */
+    /** A copy with the facts about ZooKeeper and this machine. */
     Facts with(@Nullable ZooKeeperFacts nodes, @Nullable MachineFacts here) {
         return new Facts(
                 now,
                 cluster,
                 probes,
                 reassignments,
-                copying,
+                laggingReplicas,
                 directories,
                 settings,
                 remote,

@@ -9,7 +9,7 @@ import io.moldau.report.PartitionLag;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Consumer groups without members. */
+/** Checks consumer groups without members. */
 enum GroupCheck implements Check {
     ABANDONED_GROUP {
         @Override
@@ -19,7 +19,7 @@ enum GroupCheck implements Check {
                     .filter(Objects::nonNull)
                     .mapToLong(Long::longValue)
                     .sum();
-            if (group.grows() && waitingSeconds(group) > TOLERATED.toSeconds()) {
+            if (group.grows() && waitingSeconds(group) > MAX_DOWNTIME.toSeconds()) {
                 findings.add(
                         DEGRADED,
                         "group " + group.name() + " has no members, and its lag grows: " + lag + " records, the oldest"
@@ -66,7 +66,7 @@ enum GroupCheck implements Check {
     };
 
     /** An application may be down that long for an update. */
-    private static final Duration TOLERATED = Duration.ofMinutes(10);
+    private static final Duration MAX_DOWNTIME = Duration.ofMinutes(10);
 
     private static final long DEFAULT_RETENTION_MINUTES = 7 * 24 * 60;
     private static final int EXPIRING_PERCENT = 70;

@@ -6,7 +6,7 @@ import static io.moldau.cli.diagnosis.Severity.DEGRADED;
 
 import io.moldau.admin.Probe.Answered;
 import io.moldau.cli.Untrusted;
-import io.moldau.cli.diagnosis.Facts.Copying;
+import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -102,17 +102,18 @@ enum HealthCheck implements Check {
     REPLICA_BEHIND {
         @Override
         public void examine(Facts facts, Findings findings) {
-            Map<Integer, List<Copying>> behind = new TreeMap<>();
-            facts.copying().stream()
+            Map<Integer, List<LaggingReplica>> behind = new TreeMap<>();
+            facts.laggingReplicas().stream()
                     .filter(replica -> !isNew(replica, facts))
                     .forEach(replica -> behind.computeIfAbsent(replica.broker(), id -> new ArrayList<>())
                             .add(replica));
             behind.forEach((broker, replicas) -> {
-                boolean stuck = replicas.stream().anyMatch(Copying::isStuck);
-                long records = replicas.stream().mapToLong(Copying::behind).sum();
+                boolean stuck = replicas.stream().anyMatch(LaggingReplica::isStuck);
+                long records =
+                        replicas.stream().mapToLong(LaggingReplica::behind).sum();
                 findings.add(
                         DEGRADED,
-                        some(replicas.stream().map(Copying::partition).toList()) + ": broker " + broker
+                        some(replicas.stream().map(LaggingReplica::partition).toList()) + ": broker " + broker
                                 + " is not in the ISR" + since(replicas)
                                 + (records == 0
                                         ? ", it is alive and has just caught up"
@@ -126,9 +127,9 @@ enum HealthCheck implements Check {
             });
         }
 
-        private String since(List<Copying> replicas) {
+        private String since(List<LaggingReplica> replicas) {
             return replicas.stream()
-                    .map(Copying::since)
+                    .map(LaggingReplica::since)
                     .filter(Objects::nonNull)
                     .min(Comparator.naturalOrder())
                     .map(instant -> " since " + instant.truncatedTo(ChronoUnit.SECONDS))
@@ -178,7 +179,7 @@ enum HealthCheck implements Check {
         public void examine(Facts facts, Findings findings) {
             facts.reassignments()
                     .forEach((name, moving) -> moving.adding().forEach(broker -> {
-                        boolean stuck = facts.copying().stream()
+                        boolean stuck = facts.laggingReplicas().stream()
                                 .anyMatch(replica -> replica.partition().equals(name)
                                         && replica.broker() == broker
                                         && replica.isStuck());
@@ -196,14 +197,14 @@ enum HealthCheck implements Check {
     };
 
     /** Whether the replica is being added by a reassignment: it was not in the ISR before. */
-    private static boolean isNew(Copying replica, Facts facts) {
+    private static boolean isNew(LaggingReplica replica, Facts facts) {
         var moving = facts.reassignments().get(replica.partition());
         return moving != null && moving.adding().contains(replica.broker());
     }
 
     /**
-     * The partitions that lack replicas and have this many in sync above the minimum, by a text that says so. A
-     * partition with fewer replicas than the minimum needs all of them.
+     * The under-replicated partitions whose ISR is at the minimum, or below it if {@code above} is negative, grouped by
+     * a description of their state. A partition with fewer replicas than the minimum needs all of them.
      */
     private static Map<String, List<TopicPartition>> byMinimum(Facts facts, int above) {
         Map<String, List<TopicPartition>> found = new TreeMap<>();

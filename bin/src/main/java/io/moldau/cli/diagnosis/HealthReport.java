@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 public record HealthReport(Verdict verdict, String summary, List<Finding> findings) {
 
     /**
-     * An unreachable broker is the only fault of an address that counts against health: a broker that has died still
-     * counts as the leader of its partitions until its session with ZooKeeper expires, and one that hangs for longer.
+     * Includes only the endpoint checks for unreachable brokers: a dead broker remains the leader of its partitions
+     * until its ZooKeeper session expires, and a hanging broker even longer.
      */
     private static final List<Check> CHECKS = Stream.<Check>concat(
                     Stream.of(HealthCheck.values()),

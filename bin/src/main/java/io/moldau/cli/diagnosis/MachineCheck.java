@@ -5,7 +5,7 @@ import static io.moldau.cli.diagnosis.Severity.RISK;
 
 import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 
-/** The limits of the machine on which a broker runs. */
+/** Checks the limits of the machine on which a broker runs. */
 enum MachineCheck implements Check {
     FILE_LIMIT {
         @Override

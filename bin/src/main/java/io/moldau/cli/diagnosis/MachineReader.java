@@ -113,7 +113,7 @@ final class MachineReader {
     }
 
     /**
-     * Empty when the process has ended, or belongs to another user. The first read has to take all of a number: the
+     * Empty when the process has ended, or belongs to another user. The first read has to fetch the whole value: the
      * kernel returns nothing to a second one, and Files.readString begins with one byte for a file of size 0.
      */
     private String text(String file) {

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** How topics and brokers are set up: what works today, but not when a broker fails. */
+/** Finds configurations of topics and brokers that work today, but not when a broker fails. */
 enum SetupCheck implements Check {
     SINGLE_REPLICA {
         @Override

@@ -9,7 +9,7 @@ import io.moldau.admin.TopicDescription;
 import java.util.List;
 import java.util.Objects;
 
-/** Nodes in ZooKeeper that contradict each other or the cluster. */
+/** Finds nodes in ZooKeeper that contradict each other or the cluster. */
 enum ZooKeeperCheck implements Check {
     STRAY_PARTITION {
         @Override
@@ -93,8 +93,7 @@ enum ZooKeeperCheck implements Check {
         @Override
         void examine(ZooKeeperFacts zooKeeper, Facts facts, Findings findings) {
             zooKeeper.registrations().forEach((broker, registration) -> {
-                // A broker may register again with the time of its start, which is not a sign of a clock that is
-                // behind.
+                // A broker may re-register with its start time, so an old timestamp does not prove a slow clock.
                 if (registration.aheadMs() > MAX_SKEW_MS) {
                     findings.add(
                             DEGRADED,

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster has in ZooKeeper.
+ * The cluster's state in ZooKeeper.
  *
  * @param registrations by broker
  * @param strayPartitions nodes of partitions that the topic's assignment does not have

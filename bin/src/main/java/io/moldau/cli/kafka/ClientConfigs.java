@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The part of {@code kafka-configs} for users, clients and ips: quotas and SCRAM credentials. */
 final class ClientConfigs {
 
-    /** The entity types of requests, by those of the command line. */
+    /** Maps the command line's entity types to the protocol's. */
     static final Map<String, String> TYPES =
             Map.of("users", QuotaEntity.USER, "clients", QuotaEntity.CLIENT_ID, "ips", QuotaEntity.IP);
 
@@ -37,7 +37,7 @@ final class ClientConfigs {
 
     /**
      * @param entityTypes keys of {@link #TYPES}
-     * @param entityNames of the first types; empty text for a default
+     * @param entityNames in the order of the types, and possibly fewer; an empty name means the default
      */
     ClientConfigs(Admin admin, List<String> entityTypes, List<String> entityNames) {
         this.admin = admin;

@@ -14,20 +14,20 @@ final class Columns {
     private final int[] widths;
 
     /** Printed before each value of a row but the first. */
-    private final String before;
+    private final String prefix;
 
     /** Printed after each value. */
-    private final String behind;
+    private final String suffix;
 
-    /** @param widths the minimum width of each column; 0 for a last one that is not filled up with blanks */
+    /** @param widths the minimum width of each column; 0 for a last one that is not padded */
     Columns(int[] widths, String... titles) {
         this(widths, " ", "", titles);
     }
 
-    private Columns(int[] widths, String before, String behind, String... titles) {
+    private Columns(int[] widths, String prefix, String suffix, String... titles) {
         this.widths = widths.clone();
-        this.before = before;
-        this.behind = behind;
+        this.prefix = prefix;
+        this.suffix = suffix;
         row((Object[]) titles);
     }
 
@@ -54,10 +54,10 @@ final class Columns {
             StringBuilder line = new StringBuilder();
             for (int column = 0; column < widths.length; column++) {
                 String value = row.get(column);
-                line.append(column == 0 ? "" : before)
+                line.append(column == 0 ? "" : prefix)
                         .append(value)
                         .append(" ".repeat(Math.max(0, widths[column] - value.length())))
-                        .append(behind);
+                        .append(suffix);
             }
             out.println(line);
         }

@@ -26,7 +26,7 @@ final class ConfigEntityOptions {
     @Option(names = "--entity-name", paramLabel = "<name>", description = "The name for a type; of a broker, its id")
     private List<String> entityNames = new ArrayList<>();
 
-    @SuppressWarnings("UnusedVariable") // its place among the names counts, which only the parser knows
+    @SuppressWarnings("UnusedVariable") // get() reads its position from the parse result
     @Option(names = "--entity-default", description = "In place of a name: the defaults of the type")
     private boolean[] entityDefaults = {};
 

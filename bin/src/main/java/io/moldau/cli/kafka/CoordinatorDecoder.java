@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code kafka-dump-log} prints for the records in which coordinators keep their state. Stateless. */
+/** Decodes the records of coordinators for {@code kafka-dump-log}. Stateless. */
 final class CoordinatorDecoder {
 
     private static final String TOMBSTONE = "<DELETE>";
@@ -31,17 +31,17 @@ final class CoordinatorDecoder {
     private static final int GROUP_KEY = 2;
     private static final TransactionRecordFormat TRANSACTIONS = new TransactionRecordFormat();
 
-    /** A decoded record; what is null is not printed. */
+    /** A decoded record; a null field is not printed. */
     record Decoded(@Nullable String key, @Nullable String payload) {}
 
     private CoordinatorDecoder() {}
 
     /** A record of {@code __transaction_state}. */
     static Decoded transaction(long offset, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
-        return readable(offset, key, known -> {
-            TransactionRecord record = TRANSACTIONS.read(known, value);
+        return tryDecode(offset, key, keyBytes -> {
+            TransactionRecord record = TRANSACTIONS.read(keyBytes, value);
             return record == null
-                    ? new Decoded("unknown::version=" + Versioned.version(known), null)
+                    ? new Decoded("unknown::version=" + Versioned.version(keyBytes), null)
                     : new Decoded(
                             "transaction_metadata::transactionalId=" + record.transactionalId(),
                             record.metadata() == null ? TOMBSTONE : transaction(record.metadata()));
@@ -59,16 +59,18 @@ final class CoordinatorDecoder {
 
     /** A record of {@code __consumer_offsets}. */
     static Decoded group(long offset, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
-        return readable(offset, key, known -> {
-            int type = Versioned.version(known);
+        return tryDecode(offset, key, keyBytes -> {
+            int type = Versioned.version(keyBytes);
             if (type > GROUP_KEY) { // of the groups of KIP-848
                 return new Decoded("Unknown record type " + type + " at offset " + offset + ", skipping.", null);
             }
             Map<String, Object> data = new LinkedHashMap<>();
             if (type == GROUP_KEY) {
-                data.put("group", Versioned.read(known, GroupMetadataKey::read).group());
+                data.put(
+                        "group",
+                        Versioned.read(keyBytes, GroupMetadataKey::read).group());
             } else {
-                OffsetCommitKey committed = Versioned.read(known, OffsetCommitKey::read);
+                OffsetCommitKey committed = Versioned.read(keyBytes, OffsetCommitKey::read);
                 data.put("group", committed.group());
                 data.put("topic", committed.topic());
                 data.put("partition", committed.partition());
@@ -84,7 +86,7 @@ final class CoordinatorDecoder {
         });
     }
 
-    private static Decoded readable(long offset, @Nullable ByteBuffer key, Function<ByteBuffer, Decoded> decoder) {
+    private static Decoded tryDecode(long offset, @Nullable ByteBuffer key, Function<ByteBuffer, Decoded> decoder) {
         try {
             if (key == null) {
                 throw new IllegalArgumentException("the key is missing");

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The events that Kafka's verifiable clients print: one JSON object in a line, at once. Any thread. */
+/** The events that Kafka's verifiable clients print: one JSON object per line, flushed at once. Any thread. */
 record EventLog(PrintStream out) {
 
-    /** @param fields names and values in turn */
+    /** @param fields alternating names and values */
     void print(String event, @Nullable Object... fields) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("timestamp", System.currentTimeMillis());

@@ -9,10 +9,10 @@ import java.util.Map;
 /** Compares the entries of an index with the batches of its log: takes the index first, then the log. */
 final class IndexVerifier implements FileDump.Sink {
 
-    /** Of an offset index: the last offset of the batch at each position. */
+    /** From an offset index: the last offset of the batch at each position. */
     private final Map<Long, Long> offsets = new HashMap<>();
 
-    /** Of a time index: the largest timestamp of the batch that ends with each offset. */
+    /** From a time index: the largest timestamp of the batch that ends with each offset. */
     private final Map<Long, Long> timestamps = new HashMap<>();
 
     private final PrintStream err;
@@ -29,16 +29,16 @@ final class IndexVerifier implements FileDump.Sink {
     @Override
     public void offset(long offset, int position) {
         offsets.put((long) position, offset);
-        follow(offset, position);
+        checkOrder(offset, position);
     }
 
     @Override
     public void timestamp(long timestampMs, long offset) {
         timestamps.put(offset, timestampMs);
-        follow(offset, timestampMs);
+        checkOrder(offset, timestampMs);
     }
 
-    private void follow(long offset, long value) {
+    private void checkOrder(long offset, long value) {
         rising &= offset > lastOffset && value > lastValue;
         lastOffset = offset;
         lastValue = value;
@@ -53,15 +53,15 @@ final class IndexVerifier implements FileDump.Sink {
     public void batch(RecordBatch batch, long position, boolean valid) {
         Long offset = offsets.remove(position);
         if (offset != null && offset != batch.lastOffset()) {
-            differ("Index offset: " + offset + ", log offset: " + batch.lastOffset());
+            reportMismatch("Index offset: " + offset + ", log offset: " + batch.lastOffset());
         }
         Long timestampMs = timestamps.remove(batch.lastOffset());
         if (timestampMs != null && timestampMs != batch.maxTimestamp()) {
-            differ("Index timestamp: " + timestampMs + ", log timestamp: " + batch.maxTimestamp());
+            reportMismatch("Index timestamp: " + timestampMs + ", log timestamp: " + batch.maxTimestamp());
         }
     }
 
-    private void differ(String difference) {
+    private void reportMismatch(String difference) {
         err.println("  " + difference);
         same = false;
     }
@@ -69,8 +69,10 @@ final class IndexVerifier implements FileDump.Sink {
     /** Whether the log has a batch for each entry. */
     boolean isSame() {
         offsets.forEach((position, offset) ->
-                differ("Index offset: " + offset + ", but no batch begins at position " + position));
-        timestamps.keySet().forEach(offset -> differ("Indexed offset: " + offset + ", but no batch ends there"));
+                reportMismatch("Index offset: " + offset + ", but no batch begins at position " + position));
+        timestamps
+                .keySet()
+                .forEach(offset -> reportMismatch("Indexed offset: " + offset + ", but no batch ends there"));
         return same;
     }
 }

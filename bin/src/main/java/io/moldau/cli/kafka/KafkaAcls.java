@@ -41,7 +41,7 @@ public final class KafkaAcls extends KafkaCommand {
     @Option(names = "--add", description = "Add ACLs")
     private boolean add;
 
-    @Option(names = "--remove", description = "Remove ACLs; without principals all of the resources")
+    @Option(names = "--remove", description = "Remove ACLs; without principals, all ACLs of the resources")
     private boolean remove;
 
     @Mixin
@@ -75,7 +75,7 @@ public final class KafkaAcls extends KafkaCommand {
     private List<String> deniedHosts = List.of();
 
     @Option(names = "--principal", paramLabel = "<principal>", description = "List the ACLs of this principal only")
-    private List<String> listed = List.of();
+    private List<String> principalFilter = List.of();
 
     @Option(names = "--force", description = "Remove without asking")
     private boolean force;
@@ -115,7 +115,7 @@ public final class KafkaAcls extends KafkaCommand {
         refuseIf(
                 list && (hasRole || denies || !allowed.isEmpty() || !allowedHosts.isEmpty()),
                 "--list selects by resources and --principal only");
-        refuseIf(!list && !listed.isEmpty(), "--principal needs --list");
+        refuseIf(!list && !principalFilter.isEmpty(), "--principal needs --list");
         refuseIf(hasRole && denies, "--producer and --consumer can only allow");
         refuseIf(hasRole && !types.contains(ResourceType.TOPIC), "--producer and --consumer need --topic");
         refuseIf(operations.isConsumer() && !types.contains(ResourceType.GROUP), "--consumer needs --group");
@@ -127,7 +127,7 @@ public final class KafkaAcls extends KafkaCommand {
         refuseIf(idempotent && !operations.isProducer(), "--idempotent needs --producer");
         refuseIf(add && !patternType.isSpecific(), "--add needs the pattern type literal or prefixed");
         refuseIf(add && allowed.isEmpty() && denied.isEmpty(), "--add needs --allow-principal or --deny-principal");
-        // Kafka's tool ignores --cluster then: a script must not change more here than there.
+        // Kafka's tool ignores --cluster in this case, and the same script must not change more ACLs with ours.
         refuseIf(
                 !list && !hasRole && patternType != PatternType.LITERAL && types.contains(ResourceType.CLUSTER),
                 "--cluster needs the pattern type literal");
@@ -141,10 +141,10 @@ public final class KafkaAcls extends KafkaCommand {
 
     private void list(AclAdmin admin, Console console) {
         List<AclBinding> found = resources.list(admin, patternType);
-        if (listed.isEmpty()) {
+        if (principalFilter.isEmpty()) {
             print(found.stream(), console);
         }
-        for (String principal : principals(listed)) {
+        for (String principal : principals(principalFilter)) {
             console.out().println("ACLs for principal `" + principal + "`");
             print(found.stream().filter(acl -> acl.entry().principal().equals(principal)), console);
         }
@@ -157,7 +157,7 @@ public final class KafkaAcls extends KafkaCommand {
     }
 
     private void add(AclAdmin admin, Console console) {
-        named().forEach((pattern, acls) -> {
+        aclsByPattern().forEach((pattern, acls) -> {
             console.out().println("Adding ACLs for resource " + text(pattern) + ":" + text(acls));
             ClusterOptions.await(admin.add(acls));
         });
@@ -165,7 +165,7 @@ public final class KafkaAcls extends KafkaCommand {
 
     private void remove(AclAdmin admin, Console console) {
         Scanner answers = new Scanner(console.in(), StandardCharsets.UTF_8);
-        named().forEach((pattern, acls) -> {
+        aclsByPattern().forEach((pattern, acls) -> {
             if (!force) {
                 console.out()
                         .println("Remove " + (acls.isEmpty() ? "all ACLs " : "the ACLs" + text(acls)) + "of "
@@ -183,18 +183,19 @@ public final class KafkaAcls extends KafkaCommand {
     }
 
     /** The ACLs that the options name for each pattern; none without principals. */
-    private Map<ResourcePattern, List<AclBinding>> named() {
-        Map<ResourcePattern, List<AclBinding>> named = new TreeMap<>();
+    private Map<ResourcePattern, List<AclBinding>> aclsByPattern() {
+        Map<ResourcePattern, List<AclBinding>> aclsByPattern = new TreeMap<>();
         for (ResourcePattern pattern : resources.required(patternType)) {
             Set<AclOperation> used = operations.on(pattern.type());
             if (!used.isEmpty()) {
-                named.put(pattern, acls(pattern, used));
+                aclsByPattern.put(pattern, acls(pattern, used));
             }
         }
         if (idempotent) {
-            named.put(ResourcePattern.CLUSTER, acls(ResourcePattern.CLUSTER, Set.of(AclOperation.IDEMPOTENT_WRITE)));
+            aclsByPattern.put(
+                    ResourcePattern.CLUSTER, acls(ResourcePattern.CLUSTER, Set.of(AclOperation.IDEMPOTENT_WRITE)));
         }
-        return named;
+        return aclsByPattern;
     }
 
     private List<AclBinding> acls(ResourcePattern pattern, Set<AclOperation> used) {

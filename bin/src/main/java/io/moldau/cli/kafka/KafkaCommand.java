@@ -42,7 +42,7 @@ abstract class KafkaCommand implements Callable<Integer> {
     /** Returns the exit code. */
     abstract int run(Admin admin, Console console);
 
-    /** The value of an option without which the command has nothing to do. */
+    /** The value of a required option. */
     static <T> T required(@Nullable T value, String option) {
         if (value == null) {
             throw new Failure("Missing required argument \"" + option + "\"");

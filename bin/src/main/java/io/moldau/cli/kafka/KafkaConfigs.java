@@ -37,7 +37,7 @@ public final class KafkaConfigs extends KafkaCommand {
         @Option(names = "--describe", description = "Print settings")
         private boolean describe;
 
-        @SuppressWarnings("UnusedVariable") // what is left when --describe is not given
+        @SuppressWarnings("UnusedVariable") // implied when --describe is not given
         @Option(names = "--alter", description = "Change settings")
         private boolean alter;
     }
@@ -54,10 +54,10 @@ public final class KafkaConfigs extends KafkaCommand {
     @Option(
             names = "--add-config",
             paramLabel = "<settings>",
-            description = "Settings to make: key=value,key=[value,value]")
+            description = "Settings to add: key=value,key=[value,value]")
     private @Nullable String add;
 
-    @Option(names = "--add-config-file", paramLabel = "<file>", description = "A properties file of settings to make")
+    @Option(names = "--add-config-file", paramLabel = "<file>", description = "A properties file of settings to add")
     private @Nullable String addFile;
 
     @Option(names = "--delete-config", paramLabel = "<keys>", split = ",", description = "Settings to remove")

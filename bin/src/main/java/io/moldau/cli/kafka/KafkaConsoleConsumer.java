@@ -7,9 +7,9 @@ import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
-import io.moldau.cli.records.GroupCopy;
+import io.moldau.cli.records.GroupConsumeLoop;
 import io.moldau.cli.records.GroupReader;
-import io.moldau.cli.records.PartitionCopy;
+import io.moldau.cli.records.PartitionConsumeLoop;
 import io.moldau.cli.records.RecordReader;
 import io.moldau.cli.records.RecordReader.Incoming;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         private @Nullable Patterns patterns;
     }
 
-    /** Both names of an option that Kafka's tool has renamed; the former one counts if it is alone. */
+    /** Both names of an option that Kafka's tool has renamed; the new name takes precedence. */
     static final class Patterns {
         @Option(
                 names = "--include",
@@ -47,7 +47,7 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
                 description = "A regular expression for the names of topics")
         private @Nullable String include;
 
-        @Option(names = "--whitelist", paramLabel = "<pattern>", description = "The same, if that is not given")
+        @Option(names = "--whitelist", paramLabel = "<pattern>", description = "Old name of --include")
         private @Nullable String formerInclude;
 
         private Pattern pattern() {
@@ -148,11 +148,11 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         if (!group.equals(NO_GROUP)) {
             all.put("group.id", group);
         }
-        Duration patience = timeoutMs == null ? PartitionCopy.FOREVER : Duration.ofMillis(timeoutMs);
+        Duration idleTimeout = timeoutMs == null ? PartitionConsumeLoop.FOREVER : Duration.ofMillis(timeoutMs);
         boolean isMember = all.containsKey("group.id") && partition == null;
         long printed = isMember || topics.topic == null
-                ? readInGroup(all, printer, patience)
-                : read(topics.topic, all, printer, patience);
+                ? readInGroup(all, printer, idleTimeout)
+                : read(topics.topic, all, printer, idleTimeout);
         console.out().flush();
         console.err().println("Processed a total of " + printed + " messages");
         return 0;
@@ -166,7 +166,7 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         };
     }
 
-    private long readInGroup(Map<String, String> all, Consumer<Incoming> printer, Duration patience) {
+    private long readInGroup(Map<String, String> all, Consumer<Incoming> printer, Duration idleTimeout) {
         all.putIfAbsent(
                 "group.id", "console-consumer-" + ProcessHandle.current().pid());
         all.put("enable.auto.commit", "false"); // only records that were printed are committed
@@ -176,15 +176,15 @@ public final class KafkaConsoleConsumer implements Callable<Integer> {
         } else {
             reader.subscribe(topics.patterns.pattern());
         }
-        return new GroupCopy(console, reader, printer, max, false, patience).run();
+        return new GroupConsumeLoop(console, reader, printer, max, false, idleTimeout).run();
     }
 
     /** Reads without a group, which is faster as there is no rebalance to wait for. */
-    private long read(String topic, Map<String, String> all, Consumer<Incoming> printer, Duration patience) {
+    private long read(String topic, Map<String, String> all, Consumer<Incoming> printer, Duration idleTimeout) {
         List<Integer> partitions = partition == null ? partitions(topic, all) : List.of(partition);
         try (RecordReader reader = readers.apply(all)) {
             reader.start(topic, start(reader, topic, partitions));
-            return new PartitionCopy(console, reader, topic, printer, Map.of(), max, patience).run();
+            return new PartitionConsumeLoop(console, reader, topic, printer, Map.of(), max, idleTimeout).run();
         }
     }
 

@@ -182,7 +182,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
         columns.print(out);
     }
 
-    /** Whether a list of an option has this value, in any case; no list and an empty one have every value. */
+    /** Whether a comma-separated list contains the value, ignoring case; a null or empty list matches everything. */
     private static boolean isIn(@Nullable String list, String value) {
         return list == null
                 || list.isEmpty()
@@ -190,7 +190,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
                         .anyMatch(each -> each.strip().equalsIgnoreCase(value));
     }
 
-    /** Returns whether all of them are gone. */
+    /** Returns whether all groups were deleted. */
     private static boolean delete(Admin admin, List<String> groups, PrintStream out) {
         Map<String, String> failed = new TreeMap<>();
         List<String> deleted = new ArrayList<>();

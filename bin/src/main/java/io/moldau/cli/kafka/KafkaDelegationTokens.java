@@ -34,7 +34,7 @@ public final class KafkaDelegationTokens extends KafkaCommand {
     @Option(names = "--create", description = "Create a token")
     private boolean create;
 
-    @Option(names = "--renew", description = "Prolong a token")
+    @Option(names = "--renew", description = "Renew a token")
     private boolean renew;
 
     @Option(names = "--expire", description = "End a token, now or later")
@@ -55,7 +55,10 @@ public final class KafkaDelegationTokens extends KafkaCommand {
             description = "May renew the new token; repeatable")
     private List<String> renewers = new ArrayList<>();
 
-    @Option(names = "--max-life-time-period", paramLabel = "<ms>", description = "Of the new token; -1 for the longest")
+    @Option(
+            names = "--max-life-time-period",
+            paramLabel = "<ms>",
+            description = "Lifetime of the new token; -1 for the longest")
     private @Nullable Long lifetimeMs;
 
     @Option(names = "--renew-time-period", paramLabel = "<ms>", description = "From now; -1 for the broker's default")
@@ -64,7 +67,7 @@ public final class KafkaDelegationTokens extends KafkaCommand {
     @Option(names = "--expiry-time-period", paramLabel = "<ms>", description = "From now; -1 for at once")
     private @Nullable Long expiryMs;
 
-    @Option(names = "--hmac", paramLabel = "<base64>", description = "Of the token to renew or expire")
+    @Option(names = "--hmac", paramLabel = "<base64>", description = "HMAC of the token to renew or expire")
     private @Nullable String hmac;
 
     /** A command that writes to {@code console}. */

@@ -25,8 +25,8 @@ public final class KafkaGetOffsets extends KafkaCommand {
     private static final Map<String, Long> TIMES =
             Map.of("latest", -1L, "earliest", -2L, "max-timestamp", -3L, "earliest-local", -4L, "latest-tiered", -5L);
 
-    /** {@code TOPIC:PARTITION}, {@code TOPIC:FROM-TO} without TO, or either part alone. */
-    private static final Pattern WANTED = Pattern.compile("([^:]*)(?::(\\d*)(-(\\d*))?)?");
+    /** {@code TOPIC:PARTITION}, {@code TOPIC:FROM-TO} (TO is exclusive), or either part alone. */
+    private static final Pattern PARTITION_FILTER = Pattern.compile("([^:]*)(?::(\\d*)(-(\\d*))?)?");
 
     @Option(names = "--topic", paramLabel = "<pattern>", description = "Only topics that match")
     private @Nullable String topic;
@@ -92,7 +92,7 @@ public final class KafkaGetOffsets extends KafkaCommand {
     }
 
     private static boolean isWanted(TopicPartition partition, String text) {
-        Matcher parts = WANTED.matcher(text);
+        Matcher parts = PARTITION_FILTER.matcher(text);
         if (!parts.matches()) {
             throw new Failure("Invalid rule '" + text + "': it is not <topic>:<partition> or <topic>:<from>-<to>");
         }

@@ -53,7 +53,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         @Option(names = "--execute", description = "Begin to move")
         private boolean execute;
 
-        @Option(names = "--verify", description = "Print how far it is, and remove the throttle at the end")
+        @Option(names = "--verify", description = "Print the progress, and remove the throttle at the end")
         private boolean verify;
 
         @Option(names = "--cancel", description = "Return to the former replicas")
@@ -133,7 +133,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             Set<String> topics =
                     targets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
             Throttle throttles = new Throttle(admin, console.err());
-            Set<String> kept = throttles.ofOperators();
+            Set<String> kept = throttles.topicsWithWildcard();
             topics.removeAll(kept);
             out.println(
                     kept.isEmpty()
@@ -163,7 +163,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             }
         }
         out.println("Current partition replica assignment");
-        Json.print(document(proposed.keySet(), present(cluster)), out);
+        Json.print(document(proposed.keySet(), currentReplicas(cluster)), out);
         out.println("\nProposed partition reassignment configuration");
         Json.print(document(proposed.keySet(), proposed), out);
     }
@@ -189,11 +189,11 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             console.out().println("Cannot execute because there is an existing partition assignment.");
             throw new Failure("other partitions are moving: use --additional, also to change the throttle");
         }
-        Map<TopicPartition, List<Integer>> present = present(cluster);
+        Map<TopicPartition, List<Integer>> currentReplicas = currentReplicas(cluster);
         Set<Integer> live = live(cluster);
         refuse("Unknown broker id ", targets, id -> !live.contains(id), console.out());
         Map<TopicPartition, List<Integer>> unknown = new TreeMap<>(targets);
-        unknown.keySet().removeAll(present.keySet());
+        unknown.keySet().removeAll(currentReplicas.keySet());
         if (!unknown.isEmpty()) {
             throw refused("there is no partition " + names(unknown.keySet()), console.out());
         }
@@ -208,14 +208,14 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         });
         PrintStream out = console.out();
         out.println("Current partition replica assignment\n");
-        Json.print(document(targets.keySet(), present), out);
+        Json.print(document(targets.keySet(), currentReplicas), out);
         out.println("\nSave this to use as the --reassignment-json-file option during rollback");
         if (throttle != null) {
             List<Move> moves = new ArrayList<>();
             targets.forEach((partition, brokers) -> {
-                List<Integer> from = new ArrayList<>(present.getOrDefault(partition, List.of()));
-                Reassignment begun = moving.get(partition);
-                from.removeAll(begun == null ? List.of() : begun.adding());
+                List<Integer> from = new ArrayList<>(currentReplicas.getOrDefault(partition, List.of()));
+                Reassignment reassignment = moving.get(partition);
+                from.removeAll(reassignment == null ? List.of() : reassignment.adding());
                 moves.add(new Move(partition, from, brokers, 0));
             });
             out.println("Warning: You must run --verify periodically, until the reassignment completes, to ensure the"
@@ -254,10 +254,10 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             Map<TopicPartition, List<Integer>> targets,
             Map<TopicPartition, Reassignment> moving,
             PrintStream out) {
-        Map<TopicPartition, List<Integer>> present = present(cluster);
+        Map<TopicPartition, List<Integer>> currentReplicas = currentReplicas(cluster);
         out.println("Status of partition reassignment:");
         targets.forEach((partition, brokers) -> {
-            List<Integer> replicas = present.getOrDefault(partition, List.of());
+            List<Integer> replicas = currentReplicas.getOrDefault(partition, List.of());
             if (moving.containsKey(partition)) {
                 out.println("Reassignment of partition " + partition + " is still in progress.");
             } else if (replicas.equals(brokers)) {
@@ -290,21 +290,21 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         out.println("Successfully cancelled partition reassignment" + plural(active) + " for: " + names(active));
     }
 
-    private static Map<TopicPartition, List<Integer>> present(ClusterDescription cluster) {
-        Map<TopicPartition, List<Integer>> present = new TreeMap<>();
+    private static Map<TopicPartition, List<Integer>> currentReplicas(ClusterDescription cluster) {
+        Map<TopicPartition, List<Integer>> currentReplicas = new TreeMap<>();
         cluster.topics()
                 .forEach(topic -> topic.partitions()
-                        .forEach(each ->
-                                present.put(new TopicPartition(topic.name(), each.partition()), each.replicas())));
-        return present;
+                        .forEach(each -> currentReplicas.put(
+                                new TopicPartition(topic.name(), each.partition()), each.replicas())));
+        return currentReplicas;
     }
 
     /** The form of the file, so that the output can be the next input. */
     private static Map<String, Object> document(
-            Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> present) {
+            Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> currentReplicas) {
         List<Map<String, Object>> entries = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            List<Integer> replicas = present.getOrDefault(partition, List.of());
+            List<Integer> replicas = currentReplicas.getOrDefault(partition, List.of());
             Map<String, Object> entry = new LinkedHashMap<>();
             entry.put("topic", partition.topic());
             entry.put("partition", partition.partition());

@@ -50,7 +50,7 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
     @Option(names = "--topics-include", paramLabel = "<pattern>", description = "The topics (default: all)")
     private @Nullable String topics;
 
-    @Option(names = "--topic-white-list", paramLabel = "<pattern>", description = "The same, if that is not given")
+    @Option(names = "--topic-white-list", paramLabel = "<pattern>", description = "Old name of --topics-include")
     private @Nullable String formerTopics;
 
     @Option(
@@ -77,7 +77,7 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
     /** The next offset to compare in each partition. */
     private final Map<TopicPartition, Long> offsets = new TreeMap<>();
 
-    /** The brokers that have a replica, and of which partitions. */
+    /** The partitions that each broker hosts. */
     private final Map<Integer, Set<TopicPartition>> replicas = new TreeMap<>();
 
     private boolean isSame = true;
@@ -97,13 +97,13 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
             begin(admin);
             print("verification process is started");
             long reportedMs = System.currentTimeMillis();
-            while (!stop.isMade() && isSame && !console.out().checkError()) {
+            while (!stop.isRequested() && isSame && !console.out().checkError()) {
                 Map<TopicPartition, Map<Integer, ReplicaBatches>> found = read(admin);
                 String lag = compare(found);
                 if (isSame && found.values().stream().mapToInt(Map::size).sum() < replicaCount()) {
-                    afterGap(admin);
+                    backOff(admin);
                 }
-                if (System.currentTimeMillis() - reportedMs > intervalMs && !stop.isMade()) {
+                if (System.currentTimeMillis() - reportedMs > intervalMs && !stop.isRequested()) {
                     print(lag);
                     reportedMs = System.currentTimeMillis();
                 }
@@ -139,8 +139,8 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
         return replicas.values().stream().mapToInt(Set::size).sum();
     }
 
-    /** Brokers refuse at once to read what they do not have: waits, and skips what retention has deleted since. */
-    private void afterGap(Admin admin) {
+    /** Backs off after a failed fetch, and skips the offsets that retention has deleted meanwhile. */
+    private void backOff(Admin admin) {
         Pause.real(PAUSE);
         ClusterOptions.await(admin.logs().starts(offsets.keySet()))
                 .found()
@@ -179,7 +179,7 @@ public final class KafkaReplicaVerification implements Callable<Integer> {
         for (Map.Entry<TopicPartition, Map<Integer, ReplicaBatches>> each : found.entrySet()) {
             TopicPartition partition = each.getKey();
             long expected = replicas.values().stream()
-                    .filter(those -> those.contains(partition))
+                    .filter(partitions -> partitions.contains(partition))
                     .count();
             if (each.getValue().size() == expected) {
                 compare(partition, each.getValue());

@@ -131,13 +131,13 @@ public final class KafkaTopics extends KafkaCommand {
             if (action.create) {
                 create(admin, console);
             } else if (action.list) {
-                found(admin, true).forEach(found -> console.out().println(found.name()));
+                matchingTopics(admin, true).forEach(found -> console.out().println(found.name()));
             } else if (action.describe) {
                 describe(admin, console);
             } else if (action.alter) {
-                found(admin, ifExists).forEach(found -> addPartitions(admin, found));
+                matchingTopics(admin, ifExists).forEach(found -> addPartitions(admin, found));
             } else {
-                found(admin, ifExists).forEach(found -> ClusterOptions.await(admin.deleteTopic(found.name())));
+                matchingTopics(admin, ifExists).forEach(found -> ClusterOptions.await(admin.deleteTopic(found.name())));
             }
             return 0;
         } catch (ApiException | Failure e) {
@@ -178,7 +178,7 @@ public final class KafkaTopics extends KafkaCommand {
         }
     }
 
-    /** An assignment names the brokers of all partitions; those of the current ones do not count. */
+    /** An assignment names the brokers of all partitions; the entries for existing partitions are ignored. */
     private void addPartitions(Admin admin, TopicDescription present) {
         List<List<Integer>> all = assignment();
         List<List<Integer>> added =
@@ -199,8 +199,8 @@ public final class KafkaTopics extends KafkaCommand {
         }
     }
 
-    /** The topics that match; none is an error unless {@code mayBeNone}. */
-    private List<TopicDescription> found(Admin admin, boolean mayBeNone) {
+    /** The topics that match; fails if there are none, unless {@code mayBeNone}. */
+    private List<TopicDescription> matchingTopics(Admin admin, boolean mayBeNone) {
         Predicate<String> matches = topic == null ? any -> true : pattern(topic).asMatchPredicate();
         List<TopicDescription> found = ClusterOptions.await(admin.topics()).stream()
                 .filter(each -> matches.test(each.name()) && !(excludeInternal && each.internal()))
@@ -212,7 +212,7 @@ public final class KafkaTopics extends KafkaCommand {
         return found;
     }
 
-    /** Kafka takes a comma for "or". */
+    /** Kafka treats a comma as "or". */
     static Pattern pattern(String topics) {
         try {
             return Pattern.compile(topics.strip().replace(',', '|'));
@@ -222,7 +222,7 @@ public final class KafkaTopics extends KafkaCommand {
     }
 
     private void describe(Admin admin, Console console) {
-        List<TopicDescription> found = found(admin, ifExists);
+        List<TopicDescription> found = matchingTopics(admin, ifExists);
         Map<ConfigResource, List<ConfigValue>> configs = ClusterOptions.await(admin.configs()
                 .describe(
                         found.stream()

@@ -53,7 +53,7 @@ public final class KafkaTransactions extends KafkaCommand {
     @Option(
             names = "--max-transaction-timeout",
             paramLabel = "<minutes>",
-            description = "With find-hanging: how old its last record is at least (default: 15)")
+            description = "With find-hanging: the minimum age of the last record (default: 15)")
     private int timeoutMinutes = 15;
 
     @Option(names = "--start-offset", paramLabel = "<offset>", description = "With abort: where it begins")

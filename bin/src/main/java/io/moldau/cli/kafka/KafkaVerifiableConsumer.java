@@ -110,7 +110,7 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
             try (consumer) {
                 events.print("startup_complete");
                 consumer.subscribe(List.of(topic), new Listener());
-                while (!stop.isMade() && !isFinished() && !console.out().checkError()) {
+                while (!stop.isRequested() && !isFinished() && !console.out().checkError()) {
                     consume(consumer);
                 }
             } catch (WakeupException e) {
@@ -169,11 +169,11 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
         consumed += wanted.size();
         List<Map<String, Object>> summaries = new ArrayList<>();
         Map<TopicPartition, OffsetAndMetadata> offsets = new TreeMap<>();
-        byPartition.forEach((partition, those) -> {
-            long last = those.get(those.size() - 1).offset();
+        byPartition.forEach((partition, partitionRecords) -> {
+            long last = partitionRecords.get(partitionRecords.size() - 1).offset();
             Map<String, Object> summary = name(partition);
-            summary.put("count", those.size());
-            summary.put("minOffset", those.get(0).offset());
+            summary.put("count", partitionRecords.size());
+            summary.put("minOffset", partitionRecords.get(0).offset());
             summary.put("maxOffset", last);
             summaries.add(summary);
             offsets.put(partition, OffsetAndMetadata.at(last + 1));

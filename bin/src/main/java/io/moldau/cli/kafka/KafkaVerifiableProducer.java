@@ -99,7 +99,7 @@ public final class KafkaVerifiableProducer implements Callable<Integer> {
     private long send(Producer<String, String> producer, StopRequest stop, long startMs) {
         Schedule schedule = Schedule.of(Math.max(0, (double) throughput));
         long sent = 0;
-        while (!stop.isMade() && (max < 0 || sent < max) && !console.out().checkError()) {
+        while (!stop.isRequested() && (max < 0 || sent < max) && !console.out().checkError()) {
             schedule.awaitNext();
             String key = keys == null ? null : Long.toString(sent % keys);
             String value = (prefix == null ? "" : prefix + ".") + sent++;

@@ -35,12 +35,12 @@ final class OffsetOptions {
     private static final String FIELD = "(\"(?:[^\"]++|\"\")++\"|[^\",]+)";
 
     /** A line of a file with offsets; a group may come first. */
-    private static final Pattern PLANNED = Pattern.compile("(?:" + FIELD + ",)?" + FIELD + ",(\\d{1,9}),(\\d{1,18})");
+    private static final Pattern CSV_LINE = Pattern.compile("(?:" + FIELD + ",)?" + FIELD + ",(\\d{1,9}),(\\d{1,18})");
 
-    /** Names that stand in a CSV file without quotes; Kafka's tool quotes all longer ones. */
+    /** Names that need no quotes in a CSV file; Kafka's tool quotes all longer ones. */
     private static final Pattern UNQUOTED = Pattern.compile("[^\\x00-,\\\\]{1,24}");
 
-    /** Where to: exactly one. */
+    /** The reset target: exactly one. */
     static final class Target {
         @Option(names = "--to-earliest", description = "To the oldest record")
         private boolean earliest;
@@ -63,7 +63,7 @@ final class OffsetOptions {
                 description = "To the first record from then on: 2026-11-01T10:00:00.000")
         private @Nullable String time;
 
-        @Option(names = "--by-duration", paramLabel = "<duration>", description = "So long ago: PT1H30M")
+        @Option(names = "--by-duration", paramLabel = "<duration>", description = "To this long ago: PT1H30M")
         private @Nullable String duration;
 
         @Option(
@@ -113,7 +113,7 @@ final class OffsetOptions {
             try {
                 offsets = reset(admin, group, chosen, plans == null ? Map.of() : plans.getOrDefault(group, Map.of()));
             } catch (Failure | ApiException | UnreachableException e) {
-                // The other groups are still reset, and all that were are printed.
+                // Continues with the other groups, and prints the offsets of each that succeeds.
                 console.out().println("\nError: " + Untrusted.visible(String.valueOf(e.getMessage())));
                 isDone = false;
                 continue;
@@ -184,7 +184,7 @@ final class OffsetOptions {
         }
         Map<String, Map<TopicPartition, Long>> plans = new TreeMap<>();
         for (String line : lines) {
-            Matcher parts = PLANNED.matcher(line);
+            Matcher parts = CSV_LINE.matcher(line);
             if (!parts.matches() || (parts.group(1) == null && groups.size() != 1)) {
                 throw new Failure("'" + line + "' in " + file + " does not have the form "
                         + (groups.size() == 1 ? "" : "group,") + "topic,partition,offset");

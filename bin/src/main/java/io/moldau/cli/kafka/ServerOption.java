@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The broker's address, under the names that Kafka's console tools have had for it. */
+/** The broker's address, under the current and the deprecated option name of Kafka's tools. */
 final class ServerOption {
 
     @Option(
@@ -16,7 +16,7 @@ final class ServerOption {
             description = "Bootstrap servers, separated by commas (default: $MOLDAU_BOOTSTRAP or localhost:9092)")
     private @Nullable String server;
 
-    @Option(names = "--broker-list", paramLabel = "<host:port>", description = "The same, if that is not given")
+    @Option(names = "--broker-list", paramLabel = "<host:port>", description = "Old name of --bootstrap-server")
     private @Nullable String formerServer;
 
     private @Nullable String address() {
@@ -24,7 +24,7 @@ final class ServerOption {
     }
 
     /**
-     * Adds the address to the properties of a client; without one, that of $MOLDAU_BOOTSTRAP or this machine applies.
+     * Adds the address to the properties of a client; the default is $MOLDAU_BOOTSTRAP, then localhost.
      */
     void addTo(Map<String, String> properties, Console console) {
         String address = address();

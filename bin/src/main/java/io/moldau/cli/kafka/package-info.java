@@ -1,6 +1,6 @@
 /**
- * Apache's command-line tools under their own names, for scripts: the flags of both generations, and the lines that
- * scripts read. Each command is a translation; what it cannot translate is an unknown option, never ignored.
+ * Apache's command-line tools under their own names, for scripts: current and deprecated flags, and the lines that
+ * scripts read. A command rejects an option that it does not support.
  */
 @NullMarked
 package io.moldau.cli.kafka;

@@ -29,7 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one file of a partition directory, and passes on what it has, entry by entry. */
+/** Reads one file of a partition directory, and passes its entries to a sink. */
 public final class FileDump {
 
     private static final int WINDOW_BYTES = 256 << 10;
@@ -46,7 +46,7 @@ public final class FileDump {
         /**
          * A record of the last batch.
          *
-         * @param marker what a control record says; null for data
+         * @param marker the content of a control record; null for data
          */
         default void record(RecordBatch batch, LogRecord record, @Nullable ControlRecord marker) {}
 
@@ -155,7 +155,7 @@ public final class FileDump {
         }
     }
 
-    /** The entries of an index up to its unused rest, which is filled with zeros while the segment is active. */
+    /** The entries of an index up to its unused tail, which is filled with zeros while the segment is active. */
     private @Nullable String offsets(long base) throws IOException {
         OffsetIndex index = OffsetIndex.load(directory, name, base, 0);
         for (int i = 0; i < index.entries() && index.position(i) > 0; i++) {

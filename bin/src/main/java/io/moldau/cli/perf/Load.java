@@ -25,7 +25,7 @@ public record Load(String topic, long records, LongFunction<byte[]> values, doub
      */
     private static final int VALUES = 1_000;
 
-    /** What all values may take of the heap: an eighth of it. */
+    /** The maximum size of all values together: an eighth of the heap. */
     public static final int MAX_BYTES = 64 << 20;
 
     /**
@@ -47,7 +47,7 @@ public record Load(String topic, long records, LongFunction<byte[]> values, doub
     /**
      * Writes the records. The latency of each counts from when it was due until it is acknowledged.
      *
-     * @param progress takes what was measured since its last call, every {@code seconds}
+     * @param progress receives the measurements since its last call, every {@code seconds}
      * @return all measurements together
      * @throws Failure if a record is not stored
      */

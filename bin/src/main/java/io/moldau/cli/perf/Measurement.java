@@ -10,7 +10,7 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Records that were measured during some time.
+ * The throughput and the latencies of one interval.
  *
  * @param latencies in nanoseconds, one for each record
  */

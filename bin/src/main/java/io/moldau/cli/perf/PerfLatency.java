@@ -36,12 +36,12 @@ public final class PerfLatency implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** How long the consumer waits for the next record. */
-    private static final long PATIENCE_NANOS = 30_000_000_000L;
+    private static final long IDLE_TIMEOUT_NANOS = 30_000_000_000L;
 
     /**
      * The beginning of a value.
      *
-     * @param run a random number: only this process has the clock of {@code dueNanos}
+     * @param run a random id of this run, because {@code dueNanos} is meaningless in another process
      */
     private record Mark(long run, long dueNanos) {}
 
@@ -125,7 +125,7 @@ public final class PerfLatency implements Callable<Integer> {
             Throwable reason = failure.get();
             if (reason != null) {
                 throw new Failure("a record was not stored: " + reason.getMessage(), reason);
-            } else if (System.nanoTime() - lastNanos > PATIENCE_NANOS) {
+            } else if (System.nanoTime() - lastNanos > IDLE_TIMEOUT_NANOS) {
                 throw new Failure("only " + read + " of " + records + " records came back, none for 30 s");
             }
         }

@@ -38,11 +38,11 @@ public final class PerfProduce implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Load written = new Load(target.topic(), load.records(), Load.letters(load.size()), load.rate(0), 0);
+        Load workload = new Load(target.topic(), load.records(), Load.letters(load.size()), load.rate(0), 0);
         target.partitions(console, admins);
         try (Producer<byte[], byte[]> producer = Producers.open(
                 ProducerConfig.of(target.properties(console)), (topic, key) -> key, (topic, value) -> value)) {
-            written.run(producer, 1, each -> console.err().println(each.line(true)))
+            workload.run(producer, 1, each -> console.err().println(each.line(true)))
                     .print(true, format.format(), console.out());
         }
         return 0;

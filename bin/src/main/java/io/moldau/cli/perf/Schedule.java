@@ -27,12 +27,12 @@ public final class Schedule {
         this.startNanos = nanos.getAsLong();
     }
 
-    /** The same on the system's clock. */
+    /** A schedule on the system's clock. */
     public static Schedule of(double perSecond) {
         return new Schedule(perSecond, System::nanoTime, LockSupport::parkNanos);
     }
 
-    /** Waits until the next record is due, and returns when that was intended, which may be long ago. */
+    /** Waits until the next record is due, and returns its due time, which may be long past. */
     public long awaitNext() {
         long now = nanos.getAsLong();
         if (perSecond == 0) {

@@ -41,7 +41,7 @@ final class TargetOptions {
         }
     }
 
-    /** The properties of a client, with those of the user. */
+    /** The properties of a client, with the user's overrides. */
     Map<String, String> properties(Console console) {
         Map<String, String> all = connection(console);
         all.putAll(properties);

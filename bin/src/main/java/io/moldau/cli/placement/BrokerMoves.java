@@ -68,8 +68,8 @@ final class BrokerMoves {
     }
 
     /**
-     * Gives {@code broker} its fair share: replicas of brokers that have more than the average, then leadership, also
-     * of the partitions that prefer it already.
+     * Gives {@code broker} its fair share: replicas of brokers that have more than the average, then leadership,
+     * including the partitions whose preferred leader it already is.
      */
     static void giveShare(Layout layout, int broker) {
         double average = layout.averageLoad();
@@ -90,13 +90,13 @@ final class BrokerMoves {
         giveLeadership(layout, broker);
     }
 
-    /** Not if that brings a second replica into the rack of {@code next}. */
+    /** False if the move brings a second replica into the rack of {@code next}. */
     private static boolean mayReplace(Layout layout, int old, int next, List<Integer> replicas) {
         List<Integer> others = without(replicas, old);
         return !layout.sharesRack(next, others) || layout.sharesRack(old, others);
     }
 
-    /** Prefers the broker that leads the fewest partitions, if the current preferred leader leads two more. */
+    /** Prefers the broker that leads the fewest partitions, if the current preferred leader leads at least two more. */
     private static void preferFewest(Layout layout, PartitionInfo partition) {
         List<Integer> replicas = layout.target(partition.id());
         replicas.stream()
@@ -105,7 +105,10 @@ final class BrokerMoves {
                 .ifPresent(id -> layout.place(partition.id(), withFirst(id, replicas)));
     }
 
-    /** Takes leadership from brokers that lead more, in all and of the same topic: a busy topic stays spread. */
+    /**
+     * Takes leadership from brokers that lead more partitions, both overall and in the same topic, so that a busy topic
+     * stays spread.
+     */
     private static void giveLeadership(Layout layout, int broker) {
         for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());

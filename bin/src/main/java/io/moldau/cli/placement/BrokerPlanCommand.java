@@ -52,7 +52,8 @@ abstract class BrokerPlanCommand extends AdminCommand {
     @Override
     protected final void run(Admin admin, Console console) {
         Layout layout = Layout.of(admin);
-        List<Move> moving = layout.begun((partition, each) -> isAffected(broker, each.adding(), each.removing()));
+        List<Move> moving =
+                layout.ongoingMoves((partition, each) -> isAffected(broker, each.adding(), each.removing()));
         plan(layout, broker);
         Plan plan = layout.plan();
         plan.print(format.format(), execute, console.out());

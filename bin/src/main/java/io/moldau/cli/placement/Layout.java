@@ -103,7 +103,7 @@ final class Layout {
         long size = partition(id).size();
         for (int i = 0; i < replicas.size(); i++) {
             Load load = loads.get(replicas.get(i));
-            if (load != null) { // not of a dead broker
+            if (load != null) { // null for a dead broker
                 load.bytes += sign * size;
                 load.replicas += sign;
                 load.preferred += i == 0 ? sign : 0;
@@ -134,7 +134,7 @@ final class Layout {
         return reassignments.containsKey(id);
     }
 
-    /** The partitions, largest first: the small ones then level out what the large ones leave. */
+    /** The partitions, largest first: the small ones then even out the remaining imbalance. */
     List<PartitionInfo> partitions() {
         return partitions.values().stream()
                 .sorted(Comparator.comparingLong(PartitionInfo::size).reversed().thenComparing(PartitionInfo::id))
@@ -151,18 +151,18 @@ final class Layout {
     }
 
     /** The reassignments that had begun before the plan, of the partitions that are {@code wanted}. */
-    List<Move> begun(BiPredicate<TopicPartition, Reassignment> wanted) {
-        List<Move> begun = new ArrayList<>();
+    List<Move> ongoingMoves(BiPredicate<TopicPartition, Reassignment> wanted) {
+        List<Move> ongoingMoves = new ArrayList<>();
         partitions.forEach((id, partition) -> {
             Reassignment moving = reassignments.get(id);
             if (moving != null && wanted.test(id, moving)) {
-                begun.add(new Move(id, moving.source(), moving.target(), partition.size()));
+                ongoingMoves.add(new Move(id, moving.source(), moving.target(), partition.size()));
             }
         });
-        return begun;
+        return ongoingMoves;
     }
 
-    /** Plans these replicas for a partition, and that the first of them leads it. */
+    /** Assigns these replicas to a partition in the plan, with the first as its leader. */
     void place(TopicPartition id, List<Integer> replicas) {
         planned.add(id);
         count(id, target(id), -1);
@@ -214,7 +214,7 @@ final class Layout {
         return orNone(loads.get(broker)).preferred;
     }
 
-    /** The same, counting only the topic of {@code partition}. */
+    /** Like {@link #preferred(int)}, within the topic of {@code partition}. */
     long preferred(int broker, PartitionInfo partition) {
         String topic = partition.id().topic();
         return partitions

@@ -113,7 +113,7 @@ public final class PartitionReassign extends AdminCommand {
             Map<TopicPartition, List<Integer>> targets = targets(admin);
             targets.forEach((partition, brokers) -> place(layout, partition, brokers));
             Plan plan = layout.plan();
-            List<Move> moving = layout.begun((partition, each) -> targets.containsKey(partition));
+            List<Move> moving = layout.ongoingMoves((partition, each) -> targets.containsKey(partition));
             plan.print(format.format(), !dryRun, console.out());
             if (!moving.isEmpty()) {
                 console.err()

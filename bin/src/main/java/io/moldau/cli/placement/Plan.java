@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Partitions and the brokers that they are to have.
+ * The target replicas of some partitions.
  *
  * @param moves by partition
  */

@@ -91,7 +91,7 @@ final class PlanExecutor {
             notElected = elect(moves);
             throttle.removeLeftovers();
         } else if (!moves.isEmpty()) {
-            err.println("The move has begun. " + continuation(isThrottled));
+            err.println("The move has begun. " + followUpHint(isThrottled));
         }
         if (!refused.isEmpty()) {
             throw new Failure("the controller refused " + refused.size() + " of "
@@ -105,9 +105,9 @@ final class PlanExecutor {
         return isAwaited && !moves.isEmpty();
     }
 
-    private String continuation(boolean isThrottled) {
+    private String followUpHint(boolean isThrottled) {
         return "moldau partition reassign --list shows what is left"
-                + (isThrottled ? ", and removes the throttle at the end." + throttle.remains() : ".");
+                + (isThrottled ? ", and removes the throttle at the end." + throttle.leftoverWarning() : ".");
     }
 
     @SuppressWarnings("try") // used only for its close
@@ -117,7 +117,7 @@ final class PlanExecutor {
         long startMs = clock.millis();
         long reportMs = startMs;
         CopyProgress progress = new CopyProgress(adding, startMs);
-        Runnable notice = () -> err.println("The move goes on without this command. " + continuation(isThrottled));
+        Runnable notice = () -> err.println("The move goes on without this command. " + followUpHint(isThrottled));
         try (ExitHook hook = new ExitHook("interrupted", notice)) {
             for (int left = countLeft(adding.keySet()); left > 0; left = countLeft(adding.keySet())) {
                 if (clock.millis() >= reportMs) {
@@ -128,7 +128,7 @@ final class PlanExecutor {
                     // A move of hours needs fewer lines.
                     reportMs = clock.millis() + Math.max(REPORT_MS, (clock.millis() - startMs) / 10);
                 }
-                pause.of(POLL);
+                pause.sleep(POLL);
             }
         }
         if (!adding.isEmpty()) {
@@ -150,7 +150,7 @@ final class PlanExecutor {
                     throw e;
                 }
                 err.println("moldau: " + e.getMessage() + "; trying again");
-                pause.of(Duration.ofMillis(REPORT_MS));
+                pause.sleep(Duration.ofMillis(REPORT_MS));
             }
         }
     }

@@ -43,8 +43,8 @@ public final class Throttle {
     private final PrintStream err;
 
     /**
-     * The rates that were set although an operator throttles a topic: no later command can tell them from the
-     * operator's.
+     * The rates that this command set while an operator's throttle was active. A later command cannot distinguish them
+     * from the operator's rates.
      */
     private final Map<Integer, Set<String>> added = new TreeMap<>();
 
@@ -98,15 +98,15 @@ public final class Throttle {
         }
     }
 
-    /** Which rates stay when this process does not remove them, as a sentence for users; empty if none does. */
-    String remains() {
+    /** A message about the rates that no later command will remove; empty if there are none. */
+    String leftoverWarning() {
         return added.isEmpty()
                 ? ""
                 : " A topic is throttled as a whole, so the rates of these brokers stay: " + added.keySet()
                         + "; moldau config set --unset " + LEADER_RATE + "," + FOLLOWER_RATE + " removes them.";
     }
 
-    /** Removes the rates that the broker has from {@code values}. */
+    /** Drops from {@code values} each rate that the broker has set already. */
     private void keepRates(int broker, Map<String, String> values) {
         for (ConfigValue present : rates(broker)) {
             if (DYNAMIC.contains(present.source()) && values.remove(present.name()) != null) {
@@ -136,8 +136,8 @@ public final class Throttle {
     }
 
     /**
-     * Removes the throttles of topics that no longer move, and the brokers' rates when no topic is throttled. Leaves
-     * those for all replicas of a topic, which an operator has set for another purpose.
+     * Removes the throttles of topics that no longer move, and the brokers' rates when no topic is throttled. Keeps
+     * wildcard throttles, which an operator has set for another purpose.
      *
      * @return whether there were any
      */
@@ -168,9 +168,9 @@ public final class Throttle {
     }
 
     /**
-     * The topics of which an operator has throttled all replicas: {@link #removeLeftovers} leaves them, and the rates.
+     * The topics with an operator's wildcard throttle. {@link #removeLeftovers} keeps it, and the brokers' rates.
      */
-    public Set<String> ofOperators() {
+    public Set<String> topicsWithWildcard() {
         return lists().entrySet().stream()
                 .filter(topic -> topic.getValue().containsValue(ALL))
                 .map(Map.Entry::getKey)

@@ -39,7 +39,7 @@ final class BrokerRun {
         this.audience = audience;
     }
 
-    /** The directory of {@code server.log} and its like, and of the pid files. */
+    /** The directory of the log files and the pid files. */
     static Path logDirectory(Console console) {
         String home = console.environment().getOrDefault("MOLDAU_HOME", ".");
         return Path.of(console.environment().getOrDefault("LOG_DIR", home + "/logs"));
@@ -91,7 +91,7 @@ final class BrokerRun {
         awaitEnd();
     }
 
-    /** Else the broker would join the cluster and end when it writes its pid file. */
+    /** Fails early: otherwise the broker would join the cluster, then exit when it writes its pid file. */
     private static void requireWritable(Path directory) throws IOException {
         try {
             Files.createDirectories(directory);

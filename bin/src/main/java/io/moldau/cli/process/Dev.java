@@ -28,7 +28,7 @@ public final class Dev implements Callable<Integer> {
 
     private static final int REPLICAS = 3;
 
-    /** From a broker's port to its HTTP port: 9644 for 9092. */
+    /** The offset from a broker's port to its HTTP port: 9644 for 9092. */
     private static final int TO_HTTP = 552;
 
     private static final int HIGHEST_PORT = 65_535;

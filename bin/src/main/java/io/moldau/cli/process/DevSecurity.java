@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What {@code moldau dev --secure} keeps in a directory that only its user may read: a certificate for this machine,
+ * The files of {@code moldau dev --secure}, in a directory that only its user may read: a certificate for this machine,
  * the password of the super user, and the properties of a client. Later starts use them again.
  */
 final class DevSecurity {
@@ -39,7 +39,7 @@ final class DevSecurity {
     private final Path certificate;
     private final String password;
 
-    /** Makes what the directory lacks. */
+    /** Creates the files that are missing. */
     DevSecurity(Path directory) throws IOException {
         this.directory = directory;
         this.keyStore = directory.resolve("broker.p12").toAbsolutePath();
@@ -109,7 +109,7 @@ final class DevSecurity {
         return settings;
     }
 
-    /** Creates the super user, as whom further brokers authenticate as well, and writes the file for clients. */
+    /** Creates the super user, whose credentials the other brokers use as well, and writes the file for clients. */
     void onStarted(RunningBroker first) throws IOException {
         ZooKeeperUsers.create(ZkAddress.parse(first.zooKeeper()), USER, password);
         Files.writeString(
@@ -117,12 +117,12 @@ final class DevSecurity {
                 "bootstrap.servers=" + first.advertised().get(0).hostAndPort() + "\n" + clientProperties());
     }
 
-    /** For Moldau's commands, Kafka's tools, kafka-clients and kcat. */
+    /** The client properties for Moldau's commands, Kafka's tools, kafka-clients and kcat. */
     Path clientFile() {
         return directory.resolve("client.properties");
     }
 
-    /** Without an address, which is not known before the start. */
+    /** The web console's client properties. They omit the address, which is not known before the start. */
     private Path consoleFile() {
         return directory.resolve("console.properties");
     }

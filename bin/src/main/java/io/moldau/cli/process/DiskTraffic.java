@@ -13,7 +13,7 @@ final class DiskTraffic {
 
     private static final Path COUNTERS = Path.of("/proc/self/io");
 
-    /** Kafka's names, and those of Linux. */
+    /** Maps Kafka's metric names to Linux's counters. */
     private static final Map<String, String> NAMES =
             Map.of("linux-disk-read-bytes", "read_bytes: ", "linux-disk-write-bytes", "write_bytes: ");
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows a broker's metrics as MBeans of this process, and has them computed on a thread of their own. The first broker
- * of a process has Kafka's names; those of further brokers end with {@code broker=ID}.
+ * Exposes a broker's metrics as MBeans of this process, and updates them on a dedicated thread. The first broker
+ * of a process has Kafka's names; the names of further brokers end with {@code broker=ID}.
  */
 final class JmxMetrics implements AutoCloseable {
 
@@ -37,16 +37,16 @@ final class JmxMetrics implements AutoCloseable {
     private final ScheduledExecutorService ticks;
 
     /**
-     * Registers and removes the MBeans of gauges; {@link JmxReporter} has those of all others. Its gauges have a second
-     * attribute with the same number, which no rule of Prometheus' JMX exporter matches: the exporter would try all of
-     * them in vain, ten times for each partition.
+     * Registers and removes the MBeans of gauges; {@link JmxReporter} handles all other metrics. Its gauges have a
+     * second attribute with the same number, which no rule of Prometheus' JMX exporter matches: the exporter would try
+     * every rule in vain, ten times for each partition.
      */
     private final MetricRegistryListener gauges = new MetricRegistryListener.Base() {
         @Override
         public void onGaugeAdded(String name, Gauge<?> gauge) {
-            Object shown =
+            Object mbean =
                     gauge instanceof AttributesGauge added ? new AttributesBean(added::getValue) : new Reading(gauge);
-            change(name, bean -> server.registerMBean(shown, bean));
+            change(name, bean -> server.registerMBean(mbean, bean));
         }
 
         @Override
@@ -96,7 +96,7 @@ final class JmxMetrics implements AutoCloseable {
         return Integer.getInteger("com.sun.management.jmxremote.port", -1);
     }
 
-    /** Shows the metrics until {@link #close}. */
+    /** Exposes the metrics until {@link #close}. */
     static JmxMetrics start(int brokerId, BrokerMetrics metrics) {
         JmxMetrics started = new JmxMetrics(brokerId, metrics);
         started.reporter.start();

@@ -145,7 +145,8 @@ public final class Consume implements Callable<Integer> {
             // The ends are looked up before the start offsets, so that --exit includes records that arrive in between.
             Map<Integer, Long> ends = exit ? reader.ends(topic, partitions) : Map.of();
             reader.start(topic, start().offsets(reader, topic, partitions));
-            new PartitionCopy(console, reader, topic, printer()::print, ends, max, PartitionCopy.FOREVER).run();
+            new PartitionConsumeLoop(console, reader, topic, printer()::print, ends, max, PartitionConsumeLoop.FOREVER)
+                    .run();
         }
         return 0;
     }
@@ -176,7 +177,7 @@ public final class Consume implements Callable<Integer> {
         } else {
             reader.subscribe(pattern);
         }
-        new GroupCopy(console, reader, printer()::print, max, exit, PartitionCopy.FOREVER).run();
+        new GroupConsumeLoop(console, reader, printer()::print, max, exit, PartitionConsumeLoop.FOREVER).run();
     }
 
     private Pattern pattern() {

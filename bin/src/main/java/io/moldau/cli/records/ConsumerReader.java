@@ -37,18 +37,18 @@ public final class ConsumerReader implements RecordReader {
 
     @Override
     public Map<Integer, Long> beginnings(String topic, List<Integer> partitions) {
-        return byNumber(consumer.beginningOffsets(named(topic, partitions), timeout));
+        return byNumber(consumer.beginningOffsets(topicPartitions(topic, partitions), timeout));
     }
 
     @Override
     public Map<Integer, Long> ends(String topic, List<Integer> partitions) {
-        return byNumber(consumer.endOffsets(named(topic, partitions), timeout));
+        return byNumber(consumer.endOffsets(topicPartitions(topic, partitions), timeout));
     }
 
     @Override
     public Map<Integer, Long> offsetsAt(String topic, List<Integer> partitions, long timestampMs) {
         Map<TopicPartition, Long> wanted = new HashMap<>();
-        named(topic, partitions).forEach(name -> wanted.put(name, timestampMs));
+        topicPartitions(topic, partitions).forEach(name -> wanted.put(name, timestampMs));
         Map<Integer, Long> offsets = ends(topic, partitions);
         for (Map.Entry<TopicPartition, OffsetAndTimestamp> found :
                 consumer.offsetsForTimes(wanted, timeout).entrySet()) {
@@ -59,7 +59,7 @@ public final class ConsumerReader implements RecordReader {
 
     @Override
     public void start(String topic, Map<Integer, Long> offsets) {
-        consumer.assign(named(topic, List.copyOf(offsets.keySet())));
+        consumer.assign(topicPartitions(topic, List.copyOf(offsets.keySet())));
         offsets.forEach((partition, offset) -> consumer.seek(new TopicPartition(topic, partition), offset));
     }
 
@@ -102,7 +102,7 @@ public final class ConsumerReader implements RecordReader {
         return bytes;
     }
 
-    private static List<TopicPartition> named(String topic, List<Integer> partitions) {
+    private static List<TopicPartition> topicPartitions(String topic, List<Integer> partitions) {
         return partitions.stream()
                 .map(partition -> new TopicPartition(topic, partition))
                 .toList();

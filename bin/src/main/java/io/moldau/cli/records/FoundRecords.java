@@ -17,36 +17,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoundRecords {
 
-    /** Of all records of a page. */
+    /** The size limit of a page. */
     private static final int MAX_BYTES = 4 << 20;
 
-    /** Of one key, of one value, and of all headers of a record. */
+    /** The size limit for the key, for the value, and for all headers of a record. */
     static final int SHOWN_BYTES = 64 << 10;
 
-    /** What a header takes beside its name and its value. */
+    /** The overhead of a header, beyond its name and its value. */
     private static final int HEADER_BYTES = 100;
 
     private static final int MAX_CHARACTER_BYTES = 4;
 
     /**
-     * What a page shows of a record.
+     * A record, truncated for display.
      *
      * @param keyBytes of the whole key
      * @param valueBytes of the whole value
      * @param headers how many the record has
      */
-    private record Found(Incoming record, int keyBytes, int valueBytes, int headers) {
+    private record Excerpt(Incoming record, int keyBytes, int valueBytes, int headers) {
 
-        static Found of(Incoming whole) {
+        static Excerpt of(Incoming whole) {
             Incoming shown = new Incoming(
                     whole.topic(),
                     whole.partition(),
                     whole.offset(),
                     whole.timestampMs(),
-                    start(whole.key()),
-                    start(whole.value()),
+                    truncate(whole.key()),
+                    truncate(whole.value()),
                     first(whole.headers()));
-            return new Found(
+            return new Excerpt(
                     shown,
                     length(whole.key()),
                     length(whole.value()),
@@ -74,14 +74,14 @@ final class FoundRecords {
         }
     }
 
-    private static final Comparator<Found> BY_TIME = Comparator.<Found>comparingLong(
+    private static final Comparator<Excerpt> BY_TIME = Comparator.<Excerpt>comparingLong(
                     found -> found.record().timestampMs())
             .thenComparingInt(found -> found.record().partition())
             .thenComparingLong(found -> found.record().offset());
 
     private final int limit;
     private final boolean latest;
-    private final Collection<Found> records;
+    private final Collection<Excerpt> records;
     private long bytes;
 
     FoundRecords(int limit, boolean latest) {
@@ -90,23 +90,23 @@ final class FoundRecords {
         this.records = latest ? new PriorityQueue<>(BY_TIME) : new ArrayDeque<>();
     }
 
-    /** Whether no more records are wanted; never, as long as a later one may come. */
+    /** Whether the page is complete; always false for a page of the latest records, as a later one may follow. */
     boolean isFull() {
         return !latest && (records.size() >= limit || bytes >= MAX_BYTES);
     }
 
     void add(Incoming record) {
-        Found added = Found.of(record);
+        Excerpt added = Excerpt.of(record);
         records.add(added);
         bytes += added.size();
-        if (records instanceof PriorityQueue<Found> queue) {
+        if (records instanceof PriorityQueue<Excerpt> queue) {
             while (queue.size() > limit || bytes > MAX_BYTES) {
                 bytes -= queue.remove().size();
             }
         }
     }
 
-    private static byte @Nullable [] start(byte @Nullable [] bytes) {
+    private static byte @Nullable [] truncate(byte @Nullable [] bytes) {
         if (bytes == null || bytes.length <= SHOWN_BYTES) {
             return bytes;
         }
@@ -142,7 +142,7 @@ final class FoundRecords {
     /** The records as JSON values. */
     List<Map<String, @Nullable Object>> fields() {
         return (latest ? records.stream().sorted(BY_TIME) : records.stream())
-                .map(Found::fields)
+                .map(Excerpt::fields)
                 .toList();
     }
 }

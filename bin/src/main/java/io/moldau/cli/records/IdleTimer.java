@@ -8,14 +8,14 @@ final class IdleTimer {
     /** Short, so that a broken pipe is noticed soon. */
     private static final Duration POLL = Duration.ofMillis(500);
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private long sinceNanos = System.nanoTime();
 
     IdleTimer(Duration idleTimeout) {
-        this.patienceNanos = idleTimeout.toNanos();
+        this.timeoutNanos = idleTimeout.toNanos();
     }
 
-    void advance() {
+    void reset() {
         sinceNanos = System.nanoTime();
     }
 
@@ -23,12 +23,12 @@ final class IdleTimer {
         return leftNanos() <= 0;
     }
 
-    /** How long to wait for records before the next look. */
-    Duration poll() {
+    /** The timeout for the next poll. */
+    Duration pollTimeout() {
         return Duration.ofNanos(Math.max(1, Math.min(POLL.toNanos(), leftNanos())));
     }
 
     private long leftNanos() {
-        return patienceNanos - (System.nanoTime() - sinceNanos);
+        return timeoutNanos - (System.nanoTime() - sinceNanos);
     }
 }

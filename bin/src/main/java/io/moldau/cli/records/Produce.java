@@ -118,7 +118,7 @@ public final class Produce implements Callable<Integer> {
     @SuppressWarnings("try") // used only for its close
     public Integer call() throws IOException {
         checkConnection();
-        Outcomes outcomes = new Outcomes(console, detail());
+        ProduceResults outcomes = new ProduceResults(console, detail());
         // Lines that were read before a signal must still be written.
         try (RecordWriter writer = writers.apply(producerProperties());
                 ExitHook hook = new ExitHook("flush", writer::flush)) {
@@ -135,11 +135,11 @@ public final class Produce implements Callable<Integer> {
         return 0;
     }
 
-    private Outcomes.Detail detail() {
+    private ProduceResults.Detail detail() {
         if (quiet) {
-            return Outcomes.Detail.NOTHING;
+            return ProduceResults.Detail.NOTHING;
         }
-        return verbose || console.interactive() ? Outcomes.Detail.EACH : Outcomes.Detail.SUMMARY;
+        return verbose || console.interactive() ? ProduceResults.Detail.EACH : ProduceResults.Detail.SUMMARY;
     }
 
     /** A producer would keep trying to connect until the delivery timeout of every record. */

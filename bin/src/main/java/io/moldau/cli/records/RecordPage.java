@@ -40,7 +40,7 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
      * @param from {@link #LATEST}, {@code beginning}, {@code end}, {@code end-5} for the last five of each partition,
      *     an offset, a time, or the {@link #next} of another page
      * @param filter only records with this text in the key, the value or a header; empty for all. With {@link #LATEST}
-     *     it is looked for in as many records of each partition as the page may have
+     *     the search covers one page's worth of records in each partition
      * @throws IllegalArgumentException when {@code from} is none of these
      */
     public static RecordPage read(
@@ -81,7 +81,7 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
     }
 
     /**
-     * What the text says, or the nearest offset that the log has: records may have been deleted since the last page.
+     * Parses the offsets and clamps them to the log: records may have been deleted since the last page.
      */
     private static Map<Integer, Long> offsets(String next, Map<Integer, Long> beginnings, Map<Integer, Long> ends) {
         Map<Integer, Long> offsets = new TreeMap<>(ends);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * @param at when the ends were requested
  * @param ends of the logs that have a leader
  * @param committed offsets by group
- * @param missing a sentence about each broker that did not answer
+ * @param missing an error message for each broker that did not answer
  */
 record Sample(
         Instant at,

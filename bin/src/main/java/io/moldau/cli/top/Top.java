@@ -73,7 +73,7 @@ public final class Top extends AdminCommand {
             }
             return;
         }
-        pause.of(Duration.ofSeconds(intervalSeconds));
+        pause.sleep(Duration.ofSeconds(intervalSeconds));
         Page page = new Page(first, Sample.take(admin, clock));
         if (format.format() == Format.JSON) {
             Json.print(page.document(false), console.out());

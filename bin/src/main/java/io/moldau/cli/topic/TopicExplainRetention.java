@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class TopicExplainRetention extends AdminCommand {
 
-    /** In the order of the first line. */
+    /** The retention settings, in the order in which the heading prints them. */
     private static final List<String> LIMITS = List.of("cleanup.policy", "retention.ms", "retention.bytes");
 
     @Parameters(paramLabel = "<topic[:n,n]>", description = "All partitions of a topic, or some")

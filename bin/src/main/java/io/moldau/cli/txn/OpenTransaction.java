@@ -134,7 +134,7 @@ public record OpenTransaction(
         return owners;
     }
 
-    /** The leader and its epoch of each partition of the coordinators' log. */
+    /** The leader and leader epoch of each partition of the coordinators' log. */
     private static Map<Integer, List<Integer>> coordinators(Admin admin) {
         Map<Integer, List<Integer>> leaders = new TreeMap<>();
         ClusterOptions.await(admin.topics()).stream()

@@ -42,10 +42,7 @@ public final class UserCreate extends UserCommand {
             description = "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both)")
     private @Nullable String mechanism;
 
-    @Option(
-            names = "--iterations",
-            paramLabel = "<n>",
-            description = "Of the hash function, up to 16384 (default: 4096)")
+    @Option(names = "--iterations", paramLabel = "<n>", description = "Hash iterations, up to 16384 (default: 4096)")
     private int iterations = ScramMechanism.MIN_ITERATIONS;
 
     @Option(names = "--replace", description = "If the user exists, replace all its credentials")

@@ -9,8 +9,8 @@ import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.diagnosis.Facts.Copying;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
+import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.config.ConfigSource;
@@ -48,7 +48,7 @@ final class DescribedCluster {
     final Map<Integer, Probe> probes = new TreeMap<>();
     final Map<String, TopicDescription> topics = new TreeMap<>();
     final Map<TopicPartition, Reassignment> reassignments = new TreeMap<>();
-    final List<Copying> copying = new ArrayList<>();
+    final List<LaggingReplica> laggingReplicas = new ArrayList<>();
     final List<LogDirDescription> directories = new ArrayList<>();
     final Map<String, Map<String, ConfigValue>> topicSettings = new TreeMap<>();
     final Map<Integer, Map<String, ConfigValue>> brokerSettings = new TreeMap<>();
@@ -125,7 +125,7 @@ final class DescribedCluster {
                 new ClusterDescription("c", controller, List.copyOf(brokers.values()), List.copyOf(topics.values())),
                 probes,
                 reassignments,
-                copying,
+                laggingReplicas,
                 directories,
                 new ClusterSettings(topicSettings, brokerSettings),
                 remote,

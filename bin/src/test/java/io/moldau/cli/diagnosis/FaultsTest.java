@@ -13,8 +13,8 @@ import io.moldau.admin.Probe.Failed;
 import io.moldau.admin.Probe.Reason;
 import io.moldau.cli.Format;
 import io.moldau.cli.Listing;
-import io.moldau.cli.diagnosis.Facts.Copying;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
+import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.config.ConfigSource;
@@ -82,7 +82,7 @@ class FaultsTest {
                             c.topic("orders", List.of(1, 2, 3, 4), List.of(1, 2, 3));
                             c.advertise(4, "b4");
                             c.answer(4, 4, 0);
-                            c.copying.add(new Copying(ORDERS, 4, 500, 400, NOW));
+                            c.laggingReplicas.add(new LaggingReplica(ORDERS, 4, 500, 400, NOW));
                         }),
                 fault(
                         HealthCheck.BELOW_MIN_IN_SYNC,

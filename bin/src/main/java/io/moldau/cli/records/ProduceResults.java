@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints what became of the records: each as soon as it is stored, {@code topic-0@42 (3 ms)}, or a summary at the end.
- * One thread adds records, any thread may complete them.
+ * Prints the results of produced records: each as soon as it is stored, {@code topic-0@42 (3 ms)}, or a summary at the
+ * end. One thread adds records, any thread may complete them.
  */
-final class Outcomes {
+final class ProduceResults {
 
-    /** What is printed. Failures always are. */
+    /** How much to print; failures appear at every level. */
     enum Detail {
         NOTHING,
         SUMMARY,
@@ -35,10 +35,10 @@ final class Outcomes {
     /** Records in flight, plus one until all records have been added. */
     private final AtomicLong pending = new AtomicLong(1);
 
-    private final CompletableFuture<Void> settled = new CompletableFuture<>();
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
     private long expected;
 
-    Outcomes(Console console, Detail detail) {
+    ProduceResults(Console console, Detail detail) {
         this.out = console.out();
         this.err = console.err();
         this.detail = detail;
@@ -57,7 +57,7 @@ final class Outcomes {
     /** Waits for the results of all records. No more may be added afterwards. */
     void awaitAll() {
         release();
-        settled.join();
+        completion.join();
         Stored any = last;
         if (detail == Detail.SUMMARY && any != null) {
             long stored = expected - failed();
@@ -109,7 +109,7 @@ final class Outcomes {
             out.flush();
         }
         if (left == 0) {
-            settled.complete(null);
+            completion.complete(null);
         }
     }
 }

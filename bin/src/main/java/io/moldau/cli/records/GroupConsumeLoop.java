@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param exit whether to stop at the log end offsets at the time of the assignment
  * @param idleTimeout how long to wait for the next record
  */
-public record GroupCopy(
+public record GroupConsumeLoop(
         Console console, GroupReader reader, Consumer<Incoming> printer, long max, boolean exit, Duration idleTimeout) {
 
     /** Returns the number of printed records. */
@@ -29,8 +29,8 @@ public record GroupCopy(
     private long copy(StopRequest stop) {
         long printed = 0;
         IdleTimer idleTimer = new IdleTimer(idleTimeout);
-        while (!stop.isMade() && printed < max && !idleTimer.isOver() && !(exit && reader.isAtEnd())) {
-            List<Incoming> records = reader.poll(idleTimer.poll());
+        while (!stop.isRequested() && printed < max && !idleTimer.isOver() && !(exit && reader.isAtEnd())) {
+            List<Incoming> records = reader.poll(idleTimer.pollTimeout());
             List<Incoming> wanted = records.subList(0, (int) Math.min(records.size(), max - printed));
             wanted.forEach(printer);
             printed += wanted.size();
@@ -40,7 +40,7 @@ public record GroupCopy(
             }
             if (!wanted.isEmpty()) {
                 reader.commit(wanted);
-                idleTimer.advance();
+                idleTimer.reset();
             }
         }
         return printed;

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Prints the records of one topic that a reader has been started on.
+ * Prints the records of one topic from a reader that is already positioned.
  *
  * @param ends the offsets at which to stop, by partition; empty to wait for more records
  * @param max the number of records after which to stop
  * @param idleTimeout how long to wait for the next record
  */
-public record PartitionCopy(
+public record PartitionConsumeLoop(
         Console console,
         RecordReader reader,
         String topic,
@@ -30,12 +30,12 @@ public record PartitionCopy(
         long printed = 0;
         IdleTimer idleTimer = new IdleTimer(idleTimeout);
         while (printed < max && !idleTimer.isOver() && !isAtEnd()) {
-            for (Incoming record : reader.poll(idleTimer.poll())) {
+            for (Incoming record : reader.poll(idleTimer.pollTimeout())) {
                 boolean wanted = ends.isEmpty() || record.offset() < ends.getOrDefault(record.partition(), 0L);
                 if (wanted && printed < max) {
                     printer.accept(record);
                     printed++;
-                    idleTimer.advance();
+                    idleTimer.reset();
                 }
             }
             if (console.out().checkError()) {
