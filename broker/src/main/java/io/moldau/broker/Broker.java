@@ -196,7 +196,7 @@ public final class Broker {
         return new Startup(config, ports, created).run();
     }
 
-    /** How far the start has come in opening the logs, which may need recovery. */
+    /** The progress of opening the logs, which may need recovery. */
     public OpeningProgress openingProgress() {
         return logs.openingProgress();
     }
@@ -216,12 +216,12 @@ public final class Broker {
         return advertised;
     }
 
-    /** The replicas on this broker, for monitoring; each shard's on its own loop. */
+    /** The replicas on this broker, for monitoring; read each shard on its own loop. */
     public Partitions partitions() {
         return partitions;
     }
 
-    /** What this broker does. */
+    /** This broker's metrics and state snapshots. */
     public Monitoring monitoring() {
         return monitoring;
     }

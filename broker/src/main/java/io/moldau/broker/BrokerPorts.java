@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  * @param disks one per log directory
  * @param hostName the machine's name, advertised where a listener names no host; called on a background thread, and may
  *     block
- * @param bootId of the running kernel: another one means that unsynced writes may be lost
+ * @param bootId of the running kernel: a changed id means that unsynced writes may be lost
  * @param jmxPort where this process serves JMX, for the broker's registration, or −1
  * @param heapBytes the memory the broker may use
  * @param exit ends the process at once, for the given reason: the broker can no longer do any useful work
@@ -52,7 +52,7 @@ public record BrokerPorts(
         Consumer<String> exit,
         LogLevels logLevels) {
 
-    /** The same ports with a store whose requests are measured. */
+    /** A copy whose store records request metrics. */
     BrokerPorts measured(StoreMetrics metrics) {
         return new BrokerPorts(
                 clock,

@@ -30,7 +30,9 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
         return new Configs(stored, broker, new TopicConfigs(broker, stored));
     }
 
-    /** Encrypts anew what this broker has stored under {@code password.encoder.old.secret}; at its start. */
+    /**
+     * Re-encrypts the passwords that this broker has stored under {@code password.encoder.old.secret}; at its start.
+     */
     CompletableFuture<Configs> reencodePasswords(int brokerId, BrokerPorts ports) {
         Settings settings = broker.get().settings();
         if (!settings.isSet("password.encoder.old.secret")) {

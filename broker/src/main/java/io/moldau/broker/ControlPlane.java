@@ -136,7 +136,7 @@ final class ControlPlane {
         return controller;
     }
 
-    /** What the controller counts of its requests to other brokers. */
+    /** The metrics of the controller's requests to other brokers. */
     ChannelMetrics channelMetrics() {
         return otherBrokers.metrics();
     }

@@ -20,14 +20,14 @@ import io.moldau.protocol.metrics.Distribution;
 import java.util.function.BooleanSupplier;
 
 /**
- * The part of a broker's graph that shows what the broker does. Safe from any thread.
+ * The part of a broker's graph that exposes its state and metrics. Safe from any thread.
  *
  * @param snapshots the state of the broker
  * @param metrics its metrics, whose rates need {@link BrokerMetrics#tick ticks}
  */
 public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
 
-    /** What is shown; see {@link MetricSources}. */
+    /** The monitored components; see {@link MetricSources}. */
     record Parts(
             Partitions partitions,
             LogStore logs,

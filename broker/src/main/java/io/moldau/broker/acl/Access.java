@@ -21,9 +21,9 @@ import org.slf4j.event.Level;
 /**
  * What the client of one request may do, by the ACLs at the time when the request began. Any thread.
  *
- * <p>Each decision goes to the audit log in Kafka's format: denials at INFO, grants at DEBUG, and at TRACE the denials
- * of what the client did not name. A method that takes a permission throws {@link IllegalStateException} if the row of
- * the API in {@link ApiPermissions} lacks it.
+ * <p>Each decision goes to the audit log in Kafka's format: denials at INFO, grants at DEBUG, and at TRACE denials on
+ * resources that the client did not name. A method that takes a permission throws {@link IllegalStateException} if the
+ * row of the API in {@link ApiPermissions} lacks it.
  */
 public final class Access {
 
@@ -91,18 +91,18 @@ public final class Access {
         return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.INFO);
     }
 
-    /** For filtering a listing, where a denial is no failed attempt of the client. */
+    /** For filtering a listing, where a denial is not a failed attempt by the client. */
     public boolean allowsQuietly(Permission permission, String name) {
         return decide(permission, name, Level.TRACE);
     }
 
-    /** For a permission on the cluster that has an alternative. */
+    /** Checks a cluster permission whose denial is not final, because another permission may suffice. */
     public boolean allowsQuietly(Permission onCluster) {
         return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.TRACE);
     }
 
     /**
-     * Insists on a permission.
+     * Requires a permission.
      *
      * @throws ApiException with the authorisation error of the resource type, if the client lacks it
      */
@@ -112,7 +112,7 @@ public final class Access {
         }
     }
 
-    /** The names among those of {@code items} on which the client lacks a permission; each is decided once. */
+    /** The resource names in {@code items} on which the client lacks a permission; each is decided once. */
     public <T> Set<String> denied(Permission permission, Collection<T> items, Function<T, String> name) {
         return acls == null
                 ? Set.of()

@@ -75,7 +75,8 @@ public final class AclFeed implements Feed {
      * runs. On the store's loop.
      *
      * @param patterns for each of which {@link AclNode#isStorable} holds
-     * @param edit changes a copy of the stored entries of a pattern; runs again if another broker was faster
+     * @param edit changes a copy of the stored entries of a pattern; runs again after a conflicting write by another
+     *     broker
      * @param done receives the error for each pattern whose change failed or has an unknown outcome
      */
     public void update(

@@ -35,14 +35,14 @@ import org.slf4j.LoggerFactory;
  * notifications in a transaction that fails if another broker has written one of them since; then it reads again. So
  * no change undoes another (CVE-2024-27309). Lives on the store's loop, for one use.
  *
- * <p>A node that is deleted and created again starts at version 0, and may pass for the one that was read. Therefore a
- * deletion also raises the version of the node's directory, which each write of an existing node checks.
+ * <p>A node that is deleted and created again starts at version 0, and may be mistaken for the one that was read.
+ * Therefore a deletion also raises the version of the node's directory, which each write of an existing node checks.
  */
 final class AclUpdate {
 
     /**
-     * Bounds a transaction, and so a node, and the listing of a directory. ZooKeeper closes a connection over a packet
-     * of 1 MiB, and a broker that cannot list the ACLs cannot start.
+     * The size limit of a transaction, of a node, and of a directory listing. ZooKeeper closes a connection over a
+     * packet of 1 MiB, and a broker that cannot list the ACLs cannot start.
      */
     static final int MAX_PACKET_BYTES = 1_000_000;
 

@@ -51,10 +51,16 @@ public final class ApiPermissions {
 
     private static final Map<ApiKey, ApiPermissions> TABLE = table();
 
-    /** What the request needs as a whole. The dispatcher checks these, in this order, before it calls the handler. */
+    /**
+     * The permissions for the request as a whole. The dispatcher checks these, in this order, before it calls the
+     * handler.
+     */
     private final List<Requirement> required;
 
-    /** What the handler checks: for each topic, group or other part of a request, or as one of two alternatives. */
+    /**
+     * The permissions that the handler checks: for each topic, group or other part of a request, or as one of two
+     * alternatives.
+     */
     private final List<Permission> inHandler;
 
     private record Requirement(Permission permission, Function<ApiMessage, String> resource) {}

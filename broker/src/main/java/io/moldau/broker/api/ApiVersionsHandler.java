@@ -33,7 +33,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     private final List<ApiVersion> offerToOurs;
     private final ApiVersionsResponse refusal;
 
-    /** @param features what the cluster knows now; any thread */
+    /** @param features the cluster's finalized features; any thread */
     ApiVersionsHandler(Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features) {
         this.features = features;
         ApiVersion own = new ApiVersion(api().id(), (short) lowestVersion(), (short) highestVersion());

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Answers DescribeRetention: why each segment of a partition is still on disk, and when it goes. Any replica can
- * answer. An API of Moldau's own, for its command line. Stateless.
+ * Answers DescribeRetention: why each segment of a partition is still on disk, and when retention will delete it. Any
+ * replica can answer. An API of Moldau's own, for its command line. Stateless.
  */
 public final class DescribeRetentionHandler implements ApiHandler<DescribeRetentionRequest> {
 

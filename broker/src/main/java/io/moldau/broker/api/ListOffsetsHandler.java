@@ -86,7 +86,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                                 request.header().apiVersion())));
             }
         }
-        // Kafka requires Describe of followers too: with ClusterAction alone, one that is out of range stays there.
+        // Kafka requires Describe of followers too: there, a follower with only ClusterAction never recovers from an
+        // out-of-range offset.
         boolean isFollower = body.replicaId() >= 0 && request.access().allowsQuietly(Permission.CLUSTER_ACTION);
         Set<String> denied = isFollower
                 ? Set.of()

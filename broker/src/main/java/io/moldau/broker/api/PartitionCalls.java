@@ -57,7 +57,7 @@ final class PartitionCalls<I, O> {
                 (shard, index) -> gather.put(index, answer(request, shard, calls.get(index))));
     }
 
-    /** The same for work that may take long: each loop can run other tasks between two partitions. */
+    /** Like {@link #run}, for work that may take long: each loop can run other tasks between two partitions. */
     void runOneByOne(Partitions partitions, Request request, List<Call<I>> calls, Consumer<List<O>> done) {
         Gather<O> gather = new Gather<>(request.loop(), calls.size(), done);
         for (PartitionShard shard : partitions.shards()) {

@@ -32,10 +32,10 @@ public final class RequestDispatcher implements RequestHandler {
     /** The memory that a handler needs for one partition, or another element of a request's lists, at most. */
     private static final int ELEMENT_BYTES = 512;
 
-    /** One request may take one part in this many of the heap. */
+    /** One request may use the heap size divided by this number. */
     private static final int HEAP_PARTS = 8;
 
-    /** Brokers put everything that waits for another broker into one request: these may have any size. */
+    /** APIs exempt from the limit on elements, because a broker batches all its pending work into one request. */
     private static final Set<ApiKey> BATCHED = EnumSet.of(
             ApiKey.LEADER_AND_ISR,
             ApiKey.UPDATE_METADATA,
@@ -58,7 +58,7 @@ public final class RequestDispatcher implements RequestHandler {
      * Offers the APIs that have a handler, and ApiVersions, which lists them.
      *
      * @param handlers at most one per API, none for ApiVersions; each API has a row in {@link ApiPermissions}
-     * @param features what the cluster knows now, which the response to ApiVersions carries; any thread
+     * @param features the cluster's finalized features, which the response to ApiVersions carries; any thread
      * @param heapBytes the memory that the broker may use, which bounds the partitions that a request may name
      * @param acls null without an authorizer
      */

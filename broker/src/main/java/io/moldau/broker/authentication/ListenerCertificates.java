@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The certificates of one listener. New ones take their place only if the clients and brokers that accept the present
+ * The certificates of one listener. New ones replace them only if the clients and brokers that accept the present
  * ones will accept them, too. Any thread may {@link #get}; the other methods block, and one thread at a time calls
  * them.
  */
@@ -53,7 +53,10 @@ final class ListenerCertificates implements Supplier<TlsContext> {
         return current;
     }
 
-    /** Takes the stores that these settings name if they have changed and can be used; otherwise logs why not. */
+    /**
+     * Loads the key and trust stores that these settings name if they have changed and can be used; otherwise logs why
+     * not.
+     */
     void reload(Settings broker) {
         try {
             TlsContext next = verified(broker);
@@ -71,7 +74,7 @@ final class ListenerCertificates implements Supplier<TlsContext> {
     }
 
     /**
-     * The context that {@link #reload} would take.
+     * The context that {@link #reload} would install.
      *
      * @throws ConfigException if it would keep the present one because of a problem
      */

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security of a broker's listeners, and of its connections to the inter-broker listener of others. Immutable but
+ * The security of a broker's listeners, and of its connections to the inter-broker listener of others. Immutable except
  * for the certificates.
  */
 public final class Listeners {
-    /** How often the broker looks whether the files of its stores have changed. */
+    /** How often the broker checks whether its key and trust store files have changed. */
     static final long RELOAD_MS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -98,7 +98,7 @@ public final class Listeners {
         }
     }
 
-    /** Each listener has threads of its own, as have the connections to brokers: a flood delays no other. */
+    /** Each listener and the inter-broker client have their own threads, so a flood on one delays no other. */
     private void load(Endpoint endpoint, boolean isInterBroker) {
         String name = endpoint.listener();
         Tls tls = null;
@@ -146,10 +146,10 @@ public final class Listeners {
     }
 
     /**
-     * Checks the stores that a change of settings names anew. A problem of other stores must not block the change.
+     * Checks the stores whose settings have changed. A problem of other stores must not block the change.
      * Blocks.
      *
-     * @throws ConfigException if a listener would not take them
+     * @throws ConfigException if a listener would reject them
      */
     void verify(BrokerConfig before, BrokerConfig after) {
         Settings present = decrypt(before);

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares changes of this broker's dynamic settings for the store: encrypts new passwords, and refuses stores that a
- * listener would not take, and settings with which the broker would not start again. Immutable; any thread.
+ * Prepares changes of this broker's dynamic settings for the store: encrypts new passwords, and refuses key and trust
+ * stores that a listener would reject, and settings with which the broker would not start again. Immutable; any thread.
  *
  * @param loop receives the results
  */
 public record SecurityChanges(Listeners listeners, RandomGenerator random, Background background, Loop loop) {
-    /** Each takes milliseconds whenever a setting changes; a listener has six at most. */
+    /** Decrypting each password takes milliseconds whenever a setting changes; a listener has six at most. */
     private static final int MAX_PASSWORDS = 100;
 
     private static final Pattern LISTENER_KEY = Pattern.compile("\\b(ssl|sasl)\\.|^listeners$|^listener\\.security\\.");
@@ -41,7 +41,7 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
      *
      * @param before as stored
      * @param after with the new passwords in clear text
-     * @param inForce the configuration under such stored settings
+     * @param inForce derives the configuration from stored settings
      * @param done receives the stored form of each new password by its key, or a {@link ConfigException}
      */
     public void prepare(

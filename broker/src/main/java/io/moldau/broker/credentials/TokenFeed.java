@@ -39,7 +39,7 @@ public final class TokenFeed implements Feed {
 
     private volatile HashPMap<String, DelegationToken> tokens = HashTreePMap.empty();
 
-    /** Has no tokens until it starts, which it must not if they are switched off. */
+    /** A feed that is empty until it starts. Do not start it if delegation tokens are disabled. */
     public TokenFeed(MetadataStore store, TokenConfig config) {
         this.store = store;
         this.secretKey = config.secretKey().getBytes(StandardCharsets.UTF_8);

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds what delegation tokens take of the heap and of the store: every authenticated client may create and renew
+ * Limits the heap and store space of delegation tokens: every authenticated client may create and renew
  * them, and a directory that is too long to list breaks every broker's connection to ZooKeeper. Lives on the store's
  * loop.
  */
@@ -16,7 +16,7 @@ final class TokenLimits {
     static final int MAX_TOKENS = 50_000;
     static final int MAX_TOKENS_PER_REQUESTER = 10_000;
     static final int MAX_NODE_BYTES = 2_048;
-    /** Of one principal through this broker in one window. */
+    /** The limit on one principal's changes through this broker, per window. */
     static final int MAX_CHANGES = 5_000;
     /** As long as the notification of a change stays in the store. */
     static final long WINDOW_MS = 15 * 60 * 1_000;

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TokenWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TokenWriter.class);
-    /** How often a change is tried when another broker was faster each time. */
+    /** The limit on attempts when writes conflict with other brokers. */
     private static final int MAX_ATTEMPTS = 10;
 
     private final TokenConfig config;
@@ -60,7 +60,7 @@ public final class TokenWriter {
         DelegationToken apply(DelegationToken stored, long nowMs);
     }
 
-    /** @param random for ids, which are no secrets; used on {@code loop}, the store's */
+    /** @param random for ids, which are not secret; used on {@code loop}, the store's */
     public TokenWriter(
             TokenConfig config, TokenFeed feed, MetadataStore store, Loop loop, Clock clock, RandomGenerator random) {
         this.config = config;

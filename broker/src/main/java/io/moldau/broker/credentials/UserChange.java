@@ -15,10 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What one request changes of the credentials of one user: all of it takes effect, or nothing (KIP-554). */
+/** One request's changes to one user's credentials; all take effect or none (KIP-554). */
 record UserChange(String user, List<ScramCredentialUpsertion> upsertions, List<ScramCredentialDeletion> deletions) {
 
-    /** Of a name in characters, and of a salt in bytes. ZooKeeper drops a connection that sends too large a node. */
+    /**
+     * The maximum length of a name in characters, and of a salt in bytes. ZooKeeper drops a connection that sends too
+     * large a node.
+     */
     private static final int MAX_LENGTH = 1024;
 
     static List<UserChange> allOf(AlterUserScramCredentialsRequest request) {

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between one connection and the handlers: knows who the client is, and passes no request on but ApiVersions
- * before that. Until then the connection has a deadline, small frames, and one of them at a time. On the connection's
- * loop only, except for {@link #identity}.
+ * Stands between one connection and the handlers: authenticates the client, and before that passes on only ApiVersions.
+ * Until then the connection has a deadline, and reads only small frames, one at a time. On the connection's loop only,
+ * except for {@link #identity}.
  */
 final class Authenticator implements RequestHandler {
-    /** Kerberos, with the most, needs six. */
+    /** Kerberos needs the most frames: six. */
     private static final int MAX_UNAUTHENTICATED_FRAMES = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
@@ -59,7 +59,7 @@ final class Authenticator implements RequestHandler {
         this.peer = peer;
     }
 
-    /** @param resume has the connection check {@link #acceptsFrame} again */
+    /** @param resume makes the connection check {@link #acceptsFrame} again */
     void onOpen(Connection opened, Runnable resume) {
         connection = opened;
         ListenerSecurity security = listener.security();
@@ -141,7 +141,7 @@ final class Authenticator implements RequestHandler {
         return identity != null || (unanswered == 0 && (sasl == null || !sasl.isEvaluating()));
     }
 
-    /** Takes a frame, and releases it, if it is no request or one too many; otherwise returns false. */
+    /** Consumes and releases a frame that is a raw SASL message or exceeds the frame count; otherwise returns false. */
     boolean takes(ByteBuf frame) {
         if (identity != null) {
             return false;

@@ -57,7 +57,7 @@ final class ClientConnection implements ConnectionHandler {
     /** Open from {@link #onOpen} until {@link #onClosed}. */
     private @Nullable Connection connection;
 
-    /** Whether frames are taken; none is while a request waits for its turn. */
+    /** Whether the connection reads frames; false while a request waits for its turn. */
     private boolean reading = true;
 
     /** Set when the broker stops: takes no more requests, and answers those that it has. */
@@ -256,7 +256,7 @@ final class ClientConnection implements ConnectionHandler {
         }
     }
 
-    /** Closes the connection once the responses before are sent; nothing more is read or answered. */
+    /** Closes the connection once earlier responses are sent; nothing more is read or answered. */
     private void close(String reason) {
         if (!draining) {
             LOG.info("closing the connection of {}: {}", peer, reason);
@@ -300,7 +300,7 @@ final class ClientConnection implements ConnectionHandler {
                     && unanswered.size() + unsent.size() < MAX_UNANSWERED
                     && authenticator.acceptsFrame(unanswered.size() + unsent.size())
                     && connection.isWritable();
-            // May deliver frames before it returns, and with them change all of this.
+            // May deliver frames before it returns, which may change this connection's state.
             connection.setReading(reading);
         }
     }

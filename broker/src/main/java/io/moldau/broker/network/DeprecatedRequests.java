@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public final class DeprecatedRequests {
 
-    /** The last version of each API that is deprecated, all before it included. */
+    /** The highest deprecated version of each API. */
     private static final Map<ApiKey, Integer> LAST = new EnumMap<>(Map.ofEntries(
             Map.entry(ApiKey.PRODUCE, 2),
             Map.entry(ApiKey.FETCH, 3),
@@ -35,7 +35,7 @@ public final class DeprecatedRequests {
             Map.entry(ApiKey.EXPIRE_DELEGATION_TOKEN, 0),
             Map.entry(ApiKey.DESCRIBE_DELEGATION_TOKEN, 0)));
 
-    /** Clients choose what they call themselves. */
+    /** A limit is necessary because clients choose their software names. */
     private static final int MAX_SOFTWARE = 100;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,49}");

@@ -68,7 +68,7 @@ public final class ListenerMetrics {
         return known == null ? byApi.computeIfAbsent(api, added -> add(added.apiName())) : known;
     }
 
-    /** The requests of one kind, among those of an API; on the loop. */
+    /** The metrics of a variant of an API, such as follower fetches; on the loop. */
     RequestMetrics of(String variant) {
         RequestMetrics known = byVariant.get(variant);
         return known == null ? byVariant.computeIfAbsent(variant, this::add) : known;

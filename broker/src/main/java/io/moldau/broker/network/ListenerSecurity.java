@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * How one listener encrypts its connections and authenticates its clients. Immutable.
  *
  * @param tls null if the protocol has no TLS
- * @param principalRules name the users of client certificates
+ * @param principalRules map client certificates to user names
  * @param mechanisms by name; none if the protocol has no SASL
  */
 public record ListenerSecurity(
@@ -29,7 +29,7 @@ public record ListenerSecurity(
     /**
      * An enabled SASL mechanism.
      *
-     * @param threads evaluate its messages; its own, so that it cannot delay other mechanisms
+     * @param threads dedicated to its messages, so that it cannot delay other mechanisms
      * @param maxSessionMs after which a client has to authenticate again; less than 1 for never
      */
     public record Mechanism(ServerMechanism server, Background threads, long maxSessionMs) {}

@@ -43,6 +43,6 @@ sealed interface Outcome {
         SILENCE
     }
 
-    /** The responses before are sent, then the connection is closed. */
+    /** Closes the connection after sending the earlier responses. */
     record Disconnect(String reason) implements Outcome {}
 }

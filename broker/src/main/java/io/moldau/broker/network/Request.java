@@ -52,7 +52,7 @@ public final class Request {
     private final RequestTimes times = new RequestTimes();
     private RequestQuotas quotas = RequestQuotas.NONE;
 
-    /** Under which its API's requests are counted as well, or null. */
+    /** A second metric name for this request, such as FetchFollower, or null. */
     private @Nullable String variant;
 
     private @Nullable Access access;
@@ -159,7 +159,7 @@ public final class Request {
     }
 
     /**
-     * Counts this request also under a name of its own, because its API has requests that cannot be compared. On the
+     * Counts this request also under a name of its own, because its API serves different workloads. On the
      * connection's loop.
      *
      * @param name a constant, such as {@code FetchFollower}
@@ -221,8 +221,8 @@ public final class Request {
      * Completes the request with a response that holds resources, such as leases of segment files.
      *
      * @param release runs on the connection's loop if the response is not sent, because the client has disconnected or
-     *     because the response cannot be written: releases the resources that were not written. What was written
-     *     releases its own
+     *     because the response cannot be written: releases the resources that were not written. The transport releases
+     *     the rest
      */
     public void respond(ApiMessage response, Runnable release) {
         loop().run(() -> {
@@ -267,7 +267,7 @@ public final class Request {
     }
 
     /**
-     * Has the client connect anew: its connection takes no more requests, and ends when those that it has are answered.
+     * Makes the client reconnect: its connection takes no more requests, and ends when those that it has are answered.
      * Any thread.
      */
     public void endConnection() {

@@ -1,16 +1,16 @@
 package io.moldau.broker.network;
 
-/** What is measured of each request. The times after the first one add up to it. */
+/** The measurements of each request. The other times add up to {@link #TOTAL_TIME}. */
 public enum RequestMetric {
     /** From the arrival of the request until the kernel has the response. */
     TOTAL_TIME("TotalTimeMs"),
     /** Until earlier requests of the connection are answered. */
     REQUEST_QUEUE_TIME("RequestQueueTimeMs"),
-    /** In which this broker handles the request. */
+    /** While this broker handles the request. */
     LOCAL_TIME("LocalTimeMs"),
-    /** In which the request is parked: it waits for replicas, records, members or the controller. */
+    /** While the request is parked: it waits for replicas, records, members or the controller. */
     REMOTE_TIME("RemoteTimeMs"),
-    /** In which the response is held back because of a quota. */
+    /** While the response is held back because of a quota. */
     THROTTLE_TIME("ThrottleTimeMs"),
     /** Until earlier responses of the connection are sent. */
     RESPONSE_QUEUE_TIME("ResponseQueueTimeMs"),

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** What the requests of one API took, on the connections of one loop. That loop counts; any thread reads. */
+/** The request metrics of one API, on the connections of one loop. That loop counts; any thread reads. */
 public final class RequestMetrics {
 
     /** More than any API has. */
@@ -37,7 +37,7 @@ public final class RequestMetrics {
     }
 
     /**
-     * Counts a request; not one of a version that no API has, which is answered as well when it asks for the versions.
+     * Counts a request by version. Ignores out-of-range versions, which ApiVersions requests may have.
      */
     void countVersion(int version) {
         if (version >= 0 && version < VERSIONS) {

@@ -56,7 +56,7 @@ final class RequestOrder {
         return !queued.isEmpty();
     }
 
-    /** Whether a request waits for its turn whose frame is one that {@link RequestMemory} counts as large. */
+    /** Whether a queued request has a frame that {@link RequestMemory} counts as large. */
     boolean isHoldingLarge() {
         for (Request request : queued) {
             if (request.frameBytes() > RequestMemory.SMALL_FRAME_BYTES) {

@@ -1,7 +1,8 @@
 package io.moldau.broker.network;
 
 /**
- * When the steps of one request were done, in nanoseconds of the broker's clock; 0 before. On its connection's loop.
+ * The timestamps of one request's stages, in nanoseconds of the broker's clock; 0 until reached. On its connection's
+ * loop.
  */
 final class RequestTimes {
 

@@ -144,7 +144,7 @@ public final class SocketServer {
         rates.configure(changed);
     }
 
-    /** The quotas of clients, which the stored settings have to be passed to. */
+    /** The quotas of clients, to which the caller must pass the stored settings. */
     public ClientQuotas quotas() {
         return quotas;
     }
@@ -177,7 +177,7 @@ public final class SocketServer {
         return memory == brokerMemory ? memory.usedBytes() : memory.usedBytes() + brokerMemory.usedBytes();
     }
 
-    /** Bytes of further requests that would be received now. */
+    /** The request memory that is still free, in bytes. */
     public long availableMemoryBytes() {
         return memory == brokerMemory
                 ? memory.availableBytes()
@@ -191,7 +191,7 @@ public final class SocketServer {
                 .sum();
     }
 
-    /** What is counted, for each listener and loop. */
+    /** The metrics of each listener and loop. */
     public List<ListenerMetrics> metrics() {
         return metrics;
     }

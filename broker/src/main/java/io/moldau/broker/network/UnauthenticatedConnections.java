@@ -11,20 +11,21 @@ import java.util.Map;
 
 /**
  * The connections of one listener on one loop whose clients have not authenticated yet, and the memory of their frames.
- * Both are bounded apart from those of authenticated clients, which a flood therefore cannot displace (CVE-2022-34917).
+ * Both are limited separately from authenticated clients, which a flood therefore cannot displace (CVE-2022-34917).
  * On that loop only.
  */
 final class UnauthenticatedConnections implements FrameBudget {
     /** What a connection holds at most without a reservation: the state of its handshake, one read, a small frame. */
     private static final int CONNECTION_BYTES = 128 * 1024;
 
-    /** All mechanisms fit, but for Kerberos tickets with very many groups. */
+    /** Enough for all mechanisms, except for Kerberos tickets with very many groups. */
     private static final int SMALL_FRAME_BYTES = 16 * 1024;
 
     private static final int MIN_CONNECTIONS = 32;
 
     /**
-     * Time to authenticate in: without it, many clients of one address that connect at once would displace each other.
+     * How long a new connection is safe from eviction: otherwise, many clients of one address that connect at once
+     * would displace each other.
      */
     static final long GRACE_MS = 1_000;
 
@@ -32,13 +33,13 @@ final class UnauthenticatedConnections implements FrameBudget {
     private final long maxConnections;
     private final long maxReservedBytes;
 
-    /** For each address, what closes each connection and when it was opened; the oldest first. */
+    /** For each address, the close action and the opening time of each connection; the oldest first. */
     private final Map<InetAddress, Map<Runnable, Long>> byAddress = new LinkedHashMap<>();
 
     private int count;
     private long reservedBytes;
 
-    /** @param memoryBytes for connections; large frames may take a quarter more, or what one of them needs */
+    /** @param memoryBytes for connections; large frames may take a quarter more, or at least the size of one frame */
     UnauthenticatedConnections(Clock clock, long memoryBytes, int maxFrameBytes) {
         this.clock = clock;
         this.maxConnections = Math.max(MIN_CONNECTIONS, memoryBytes / CONNECTION_BYTES);

@@ -51,7 +51,7 @@ public final class ClientQuotas implements ConfigFeed.Listener {
             @Nullable Quota request,
             @Nullable Quota mutation) {}
 
-    /** Without any quota. */
+    /** Starts with no quota set. */
     public ClientQuotas(Clock clock, NetworkConfig network) {
         this.clock = clock;
         this.network = network;
@@ -106,7 +106,7 @@ public final class ClientQuotas implements ConfigFeed.Listener {
         return limits.containsKey(type);
     }
 
-    /** The quotas of a client; {@code last} itself if it is of that client and no quota has changed since. */
+    /** The quotas of a client; {@code last} itself if it belongs to that client and no quota has changed since. */
     @SuppressWarnings("ReferenceEquality") // each change makes a new map
     Applied appliedTo(String user, String clientId, @Nullable Applied last) {
         Object source = limits;
@@ -160,7 +160,7 @@ public final class ClientQuotas implements ConfigFeed.Listener {
         return Objects.requireNonNull(buckets.get(type));
     }
 
-    /** The time of the requests of brokers that a quota would otherwise have limited, in nanoseconds. */
+    /** The total time of quota-exempt broker requests, in nanoseconds. */
     public long exemptNs() {
         return exemptNs.sum();
     }

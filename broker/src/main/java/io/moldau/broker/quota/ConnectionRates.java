@@ -23,9 +23,9 @@ public final class ConnectionRates {
     private volatile NetworkConfig config;
 
     /**
-     * What is counted for one listener.
+     * The metrics of one listener.
      *
-     * @param accepted has the connections and the pauses
+     * @param accepted counts the accepted connections and the pauses
      * @param refused the delays of connections above the quota of their address
      */
     public record OfListener(TokenBucket accepted, ThrottleTimes refused) {}
@@ -80,12 +80,12 @@ public final class ConnectionRates {
         return limit.delayMs(bucket.tokens(limit));
     }
 
-    /** Has the connections of all listeners that clients use. */
+    /** Counts the connections of all listeners that clients use. */
     public TokenBucket ofBroker() {
         return broker;
     }
 
-    /** What is counted, by listener. */
+    /** The metrics by listener. */
     public Map<String, OfListener> ofListeners() {
         return listeners;
     }

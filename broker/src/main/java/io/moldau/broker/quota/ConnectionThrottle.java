@@ -79,7 +79,7 @@ public final class ConnectionThrottle {
                 : (int) Math.max(1, mute.untilMs() - quotas.clock().monotonicMs());
     }
 
-    /** Ends the delay without notice; to be called when the connection has ended. */
+    /** Ends the delay without running the callback; to be called when the connection has ended. */
     public void cancel() {
         if (mute != null) {
             mute.timer().cancel();

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
  * thread.
  *
  * <p>Kafka uses a token bucket for controller mutations (KIP-599) and sampled rates for the rest. Both allow the same
- * burst and the same average, but a sampled rate allows a new burst whenever the sample with the last one expires.
+ * burst and the same average, but a sampled rate allows a new burst whenever the sample that holds the previous burst
+ * expires.
  */
 public final class TokenBucket {
 

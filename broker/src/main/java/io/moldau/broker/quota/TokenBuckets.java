@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The token buckets of one type of quota, by the clients that share each. Safe from any thread.
+ * The token buckets of one type of quota, keyed by the entity whose clients share the bucket. Safe from any thread.
  *
  * <p>Under a default quota each client id has a bucket, and clients choose their ids. When there are {@link
  * #MAX_BUCKETS}, full buckets are dropped, which changes no limit. If that frees none, the further ids of one user
- * share a bucket; at twice the number, all further clients of the default do. A client never escapes its quota that
- * way, and one that a quota names always has its own bucket.
+ * share a bucket; at twice the number, all further clients under the default quota share one. A client never escapes
+ * its quota that way, and one that a quota names always has its own bucket.
  */
 public final class TokenBuckets {
 

@@ -37,7 +37,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
         answer(request.access(), message, request::respond);
     }
 
-    /** Answers once, on the loop of the changes; the results are in the order of the request. */
+    /** Answers once, on the store's loop; the results are in the order of the request. */
     void answer(Access access, AlterConfigsRequest message, Consumer<AlterConfigsResponse> respond) {
         Set<ConfigResource> duplicates = Duplicates.in(
                 message.resources().stream().map(AlterConfigsHandler::resource).toList());

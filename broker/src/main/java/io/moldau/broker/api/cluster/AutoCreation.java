@@ -34,7 +34,9 @@ public final class AutoCreation {
 
     private static final int TIMEOUT_MS = 5_000;
 
-    /** The last version of CreateTopics that a default quota cannot refuse to the broker itself (KIP-599). */
+    /**
+     * The last version of CreateTopics that quotas never reject, so a default quota cannot block the broker (KIP-599).
+     */
     private static final int PERMISSIVE_VERSION = 5;
 
     private final TopicCreationConfig config;

@@ -67,7 +67,7 @@ record ConfigEdit(
         overrides.put(name, next);
     }
 
-    /** Lists start from the value in force, so that the first addition to a default adds to it. */
+    /** Lists start from the value in force, so that the first append extends the default. */
     private String edited(ConfigKey key, String change, Map<String, String> overrides, ConfigSubject subject) {
         if (key.type() != ConfigType.LIST) {
             throw new ApiException(ErrorCode.INVALID_CONFIG, name + " is not a list: it can only be set or removed");

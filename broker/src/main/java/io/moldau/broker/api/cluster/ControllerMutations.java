@@ -20,7 +20,7 @@ final class ControllerMutations {
 
     /**
      * Submits the topics that the quota admits, and refuses the others. The quota counts before the controller decides,
-     * so that concurrent requests cannot all pass; what the controller refuses is refunded.
+     * so that concurrent requests cannot all pass; partitions that the controller refuses are refunded.
      *
      * @param partitions how many partitions the change of a topic creates or deletes
      * @param answered receives a result for each topic, or none if this broker is not the controller

@@ -49,7 +49,10 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
         answer(request.access(), request.quotas(), message, request::respond);
     }
 
-    /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
+    /**
+     * Answers exactly once, immediately or on the controller's loop; each name gets one result, in the order of the
+     * request.
+     */
     void answer(
             Access access,
             RequestQuotas quotas,

@@ -63,7 +63,10 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         answer(request.access(), request.quotas(), message, request::respond);
     }
 
-    /** Answers once, at once or on the controller's loop; each name gets one result, in the order of the request. */
+    /**
+     * Answers exactly once, immediately or on the controller's loop; each name gets one result, in the order of the
+     * request.
+     */
     void answer(
             Access access, RequestQuotas quotas, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
         Set<String> duplicates = Duplicates.in(

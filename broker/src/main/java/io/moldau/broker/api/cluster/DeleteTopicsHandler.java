@@ -55,7 +55,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         answer(request.access(), request.quotas(), message, request.header().apiVersion(), request::respond);
     }
 
-    /** Answers once, at once or on the controller's loop; the results are in the order of the request. */
+    /** Answers exactly once, immediately or on the controller's loop; the results are in the order of the request. */
     void answer(
             Access access,
             RequestQuotas quotas,

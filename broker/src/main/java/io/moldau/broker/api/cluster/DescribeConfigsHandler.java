@@ -71,8 +71,8 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     }
 
     /**
-     * The requested keys of a resource that a request names twice: it gets one result, because a result is much longer
-     * than a resource in the request.
+     * Merges the keys of a resource that a request names twice. The resource gets one result, because a result is much
+     * longer than a resource in the request.
      */
     private static Set<String> both(Set<String> some, Set<String> others) {
         if (some.isEmpty() || others.isEmpty()) {

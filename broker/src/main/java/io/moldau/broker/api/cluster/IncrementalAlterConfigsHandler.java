@@ -39,7 +39,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
         answer(request.access(), message, request::respond);
     }
 
-    /** Answers once, on the loop of the changes; the results are in the order of the request. */
+    /** Answers once, on the store's loop; the results are in the order of the request. */
     void answer(
             Access access, IncrementalAlterConfigsRequest message, Consumer<IncrementalAlterConfigsResponse> respond) {
         Set<ConfigResource> duplicates = Duplicates.in(message.resources().stream()

@@ -128,7 +128,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         return answers;
     }
 
-    /** Null for a topic that is requested by its id, beside which Kafka's Java client sends an empty name. */
+    /** Null for a topic that is requested by its id; Kafka's Java client then sends an empty name. */
     private static @Nullable String nameOf(MetadataRequestTopic requested) {
         return requested.topicId().equals(Uuid.ZERO) ? requested.name() : null;
     }

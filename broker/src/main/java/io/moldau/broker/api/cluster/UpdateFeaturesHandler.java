@@ -11,8 +11,8 @@ import io.moldau.protocol.message.UpdateFeaturesResponse;
 import io.moldau.protocol.message.UpdateFeaturesResponse.UpdatableFeatureResult;
 
 /**
- * Refuses every update of a versioned feature, as Kafka with ZooKeeper does. A client would take a broker that did not
- * offer the API for one that is too old.
+ * Refuses every update of a versioned feature, as Kafka with ZooKeeper does. If the broker did not offer the API,
+ * clients would report it as too old.
  */
 public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesRequest> {
 

@@ -12,7 +12,7 @@ import io.moldau.protocol.message.ApiMessage;
  *
  * <p>A broker with an authorizer forwards nothing, like Kafka with ZooKeeper: the controller would authorise and audit
  * the broker's principal in place of the client's, and that may have more permissions or fewer. Nor does a broker
- * forward what {@code controller_mutation_rate} limits: the controller has to count it for the client.
+ * forward requests that {@code controller_mutation_rate} limits: the controller has to charge them to the client.
  *
  * @param <Q> the request's message
  */

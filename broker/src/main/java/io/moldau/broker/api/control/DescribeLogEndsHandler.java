@@ -10,7 +10,7 @@ import io.moldau.protocol.message.DescribeLogEndsRequest;
 import io.moldau.protocol.message.DescribeLogEndsResponse;
 
 /**
- * Handles DescribeLogEnds: the controller compares the logs of replicas of which each may lack records. An API of
+ * Handles DescribeLogEnds: the controller compares the logs of replicas that may all lack records. An API of
  * Moldau's own; Kafka's controllers have GetReplicaLogInfo, but not with ZooKeeper.
  */
 public final class DescribeLogEndsHandler implements ApiHandler<DescribeLogEndsRequest> {

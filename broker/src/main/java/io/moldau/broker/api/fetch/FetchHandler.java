@@ -48,7 +48,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     /**
      * @param cluster the cluster's metadata, with the topics' ids and the leaders of partitions that other brokers
      *     lead; called on network loops
-     * @param leaderQuota counts the bytes that are sent of throttled partitions
+     * @param leaderQuota counts the bytes sent for throttled partitions
      * @param network has the limit on one response to a consumer ({@code fetch.max.bytes}), and the listeners that
      *     brokers use
      */
@@ -83,7 +83,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             return;
         }
         if (replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
-            // Before it has a session: those of followers evict those of consumers (CVE-2018-1288).
+            // Refuse before opening a session: follower sessions evict consumer sessions (CVE-2018-1288).
             request.respond(FetchAnswer.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return;
         }
@@ -193,7 +193,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 cluster.get(), request.listener(), request.header().apiVersion() >= FetchResponse.NODE_ENDPOINTS_SINCE);
     }
 
-    /** Whether a fetch waited for more and was answered without it. */
+    /** Whether a fetch expired before it reached minBytes. */
     private static boolean isShortOf(FetchLimits limits, Collection<ReadResult> results) {
         long bytes = 0;
         for (ReadResult result : results) {

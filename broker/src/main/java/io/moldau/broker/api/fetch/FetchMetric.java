@@ -8,8 +8,8 @@ public enum FetchMetric {
     PARTITIONS,
     /** Sessions that ended because another one needed the slot. */
     EVICTIONS,
-    /** Fetches of consumers that were answered because their time was up. */
+    /** Consumer fetches that reached their maximum wait. */
     EXPIRED_CONSUMERS,
-    /** The same of followers. */
+    /** Follower fetches that reached their maximum wait. */
     EXPIRED_FOLLOWERS
 }

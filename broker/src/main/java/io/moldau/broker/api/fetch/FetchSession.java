@@ -52,7 +52,7 @@ final class FetchSession {
 
     private long lastUsedMs;
 
-    /** Under which the targets that fetches read were authorised. */
+    /** The access with which the current targets were authorised. */
     private Access authorized = Access.UNRESTRICTED;
 
     /** The fetch in flight. */

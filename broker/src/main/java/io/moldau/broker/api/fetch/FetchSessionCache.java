@@ -17,7 +17,7 @@ public final class FetchSessionCache {
     /** The memory of one partition of a session, at most. */
     private static final int PARTITION_BYTES = 512;
 
-    /** All sessions together may take one part in this many of the heap. */
+    /** All sessions together may use the heap size divided by this number. */
     private static final int HEAP_PARTS = 8;
 
     private final List<Home> homes;

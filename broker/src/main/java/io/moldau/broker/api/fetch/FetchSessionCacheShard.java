@@ -88,7 +88,7 @@ final class FetchSessionCacheShard {
     /**
      * Applies the next request of a session; only a request counts as use of the session.
      *
-     * @return false if the session has ended, because the partitions would be too many
+     * @return false if the session has ended, because the partition limit would be exceeded
      */
     boolean advance(FetchSession session, List<FetchTarget> changed, List<FetchTarget.Key> forgotten) {
         sessions.remove(session.id());
@@ -104,11 +104,11 @@ final class FetchSessionCacheShard {
     }
 
     /**
-     * Starts a session. When all slots are in use, or the partitions would be too many, the session ends with its first
-     * response, and the client then sends full requests.
+     * Starts a session. When all slots are in use, or the partition limit would be exceeded, the session ends with its
+     * first response, and the client then sends full requests.
      *
      * @param ofReplica whether the client is a follower. A follower that copies many partitions needs a session most,
-     *     so it takes the place of consumers if no other is free
+     *     so it evicts consumer sessions if no slot is free
      */
     FetchSession open(Principal owner, boolean usesTopicIds, boolean ofReplica, List<FetchTarget> targets) {
         while (!hasRoom(targets.size())) {
@@ -142,8 +142,8 @@ final class FetchSessionCacheShard {
     }
 
     /**
-     * The least recently used session if it has been unused for long enough, or else that of a consumer if a follower
-     * needs the place.
+     * The least recently used session if it has been unused for long enough, or else a consumer's session if a follower
+     * needs the slot.
      */
     private Optional<FetchSession> evictable(boolean forReplica) {
         Optional<FetchSession> eldest = sessions.values().stream()

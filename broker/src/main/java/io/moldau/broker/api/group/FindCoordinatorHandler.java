@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says which broker coordinates a group, or a producer's transactions: the leader of the partition in which they are
- * kept. The first request has that partition's topic created, and its client asks again.
+ * kept. The first request triggers the creation of the internal topic, and the client retries.
  */
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequest> {
 

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Commits a group's offsets. Partitions that do not exist get an error here, each for itself. */
+/** Commits a group's offsets. Each partition that does not exist gets its own error here. */
 public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest> {
 
     /** Earlier versions stored offsets in ZooKeeper, or lack fields of today's offset records. */

@@ -62,7 +62,7 @@ record ProduceRules(@Nullable AppendReply refusal, boolean zstdAllowed, Set<Stri
         return (attributes(batch) & RecordBatch.TRANSACTIONAL_BIT) != 0;
     }
 
-    /** None for a batch without a whole header, which its partition refuses. */
+    /** No attributes for a batch without a whole header, which its partition refuses. */
     private static int attributes(ByteBuf batch) {
         return batch.readableBytes() < RecordBatch.HEADER_SIZE
                 ? 0

@@ -108,7 +108,7 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         return QuotaEntity.of(names);
     }
 
-    /** Kafka stores quotas of these entities, so a request may remove them, but may not set them. */
+    /** Refuses to set quotas on an invalid entity. Kafka may have stored some, so removing them is allowed. */
     private static void checkOwner(QuotaEntity entity) {
         if (entity.names().values().stream().anyMatch(name -> name.length() > MAX_NAME_CHARS)) {
             throw new IllegalArgumentException("a name may have at most " + MAX_NAME_CHARS + " characters");

@@ -112,7 +112,7 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequest> {
         return candidates.filter(filter::matches).toList();
     }
 
-    /** The filters that apply to one pattern, and what they deleted, both by the place of the filter in the request. */
+    /** The filters that apply to one pattern, and what they deleted, both by the index of the filter in the request. */
     private static final class Deletion {
         final Map<Integer, AclFilter> filters = new TreeMap<>();
         final Map<Integer, List<AclEntry>> deleted = new TreeMap<>();

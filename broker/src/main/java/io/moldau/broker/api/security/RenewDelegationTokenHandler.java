@@ -8,7 +8,7 @@ import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.RenewDelegationTokenRequest;
 import io.moldau.protocol.message.RenewDelegationTokenResponse;
 
-/** Prolongs a delegation token, for its owner or a renewer. */
+/** Renews a delegation token, for its owner or a renewer. */
 final class RenewDelegationTokenHandler implements ApiHandler<RenewDelegationTokenRequest> {
     private final TokenWriter writer;
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Offers an API of delegation tokens only to clients that have authenticated with a credential of their own: a token
- * must not prolong itself (KIP-48).
+ * must not renew itself (KIP-48).
  *
  * @param <Q> the request's message
  */

@@ -1,6 +1,5 @@
 /**
- * The APIs of security and quotas: credentials and quotas as ZooKeeper has them, and refusals for what this broker does
- * not have.
+ * The APIs of security and quotas: ACLs, SCRAM credentials, delegation tokens and client quotas.
  */
 @NullMarked
 package io.moldau.broker.api.security;

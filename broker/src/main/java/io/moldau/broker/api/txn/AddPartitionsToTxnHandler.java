@@ -27,21 +27,21 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Adds partitions to transactions: one producer's up to version 3; many after, which is how the leaders of partitions
- * verify that these are in a transaction (KIP-890).
+ * Adds partitions to transactions. Up to version 3 a producer sends it for its own transaction. In later versions a
+ * partition leader sends it to verify many transactions at once (KIP-890).
  */
 public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRequest> {
 
     private static final int KNOWS_FENCING = 2;
     private static final int FIRST_BATCHED_VERSION = 4;
 
-    /** Earlier ones know INVALID_TXN_STATE for a partition that is in no transaction. */
+    /** Earlier versions get INVALID_TXN_STATE for a partition that is in no transaction. */
     private static final int KNOWS_ABORTABLE = 5;
 
     private final TransactionCalls calls;
     private final Supplier<MetadataImage> image;
 
-    /** @param image the cluster as it is known now; any thread */
+    /** @param image the current cluster metadata; any thread */
     public AddPartitionsToTxnHandler(TransactionCalls calls, Supplier<MetadataImage> image) {
         this.calls = calls;
         this.image = image;
@@ -88,7 +88,9 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
                 .build();
     }
 
-    /** Adds all partitions or none. Those of internal topics join through AddOffsetsToTxn, which checks the group. */
+    /**
+     * Adds all partitions or none. Partitions of internal topics join through AddOffsetsToTxn, which checks the group.
+     */
     private void answerProducer(
             Access access, AddPartitionsToTxnTransaction asked, int version, Consumer<AddPartitionsToTxnResult> reply) {
         if (!access.allows(Permission.WRITE_TRANSACTIONAL_ID, asked.transactionalId())) {

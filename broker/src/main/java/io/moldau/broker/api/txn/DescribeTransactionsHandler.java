@@ -38,7 +38,7 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
     public void handle(Request request, DescribeTransactionsRequest message) {
         Gather.<String, TransactionState>each(
                 request.loop(),
-                // An answer may be a thousand times as long as the id, so each id gets one.
+                // An answer may be a thousand times as long as the id, so a repeated id gets only one.
                 message.transactionalIds().stream().distinct().toList(),
                 (id, reply) -> describe(request.access(), id, reply),
                 states -> request.respond(DescribeTransactionsResponse.builder()

@@ -22,7 +22,7 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
     private final TransactionCalls calls;
     private final Supplier<FinalizedFeatures> features;
 
-    /** @param features what the cluster knows now; any thread */
+    /** @param features the cluster's finalized features; any thread */
     public EndTxnHandler(TransactionCalls calls, Supplier<FinalizedFeatures> features) {
         this.calls = calls;
         this.features = features;

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 /** Passes requests about a transactional id to its coordinator, on the coordinator's loop. Immutable; any thread. */
 public final class TransactionCalls {
 
-    /** Kafka knows no bound but that of its strings. Longer ids would serve only to fill the coordinator's memory. */
+    /**
+     * Kafka limits an id only by the protocol's maximum string length. Longer ids would serve only to fill the
+     * coordinator's memory.
+     */
     private static final int MAX_LENGTH = 8_192;
 
     private final CoordinatorCalls<TransactionCoordinator> calls;
@@ -36,7 +39,7 @@ public final class TransactionCalls {
     }
 
     /**
-     * An error as clients of a version know it.
+     * Maps an error to a code that clients of this version understand.
      *
      * @param knowsFencing the first version in which PRODUCER_FENCED may be answered (KIP-588)
      */
