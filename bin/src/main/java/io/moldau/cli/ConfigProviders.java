@@ -140,12 +140,12 @@ public final class ConfigProviders {
 
     private Provider environment(String provider) {
         String allowed = parameter(provider, "allowlist.pattern");
-        Pattern pattern = Pattern.compile(allowed == null ? "" : allowed);
+        Pattern pattern = Pattern.compile(allowed == null ? ".*" : allowed);
         return (path, key) -> {
             if (!path.isEmpty()) {
                 throw new Failure("${" + provider + ":" + path + ":" + key + "}: an environment variable has no path");
             }
-            return pattern.matcher(key).find() ? environment.get(key) : null;
+            return pattern.matcher(key).matches() ? environment.get(key) : null;
         };
     }
 }

@@ -71,7 +71,7 @@ class ConfigProvidersTest {
     void onlyAllowedPathsAreRead() {
         properties.put("config.providers.file.param.allowed.paths", directory + "/sub");
         properties.put("config.providers.dir.param.allowed.paths", directory.toString());
-        properties.put("config.providers.env.param.allowlist.pattern", "^HO");
+        properties.put("config.providers.env.param.allowlist.pattern", "HO.*|CRE");
         String inFile = "${file:" + directory + "/sub/../secrets.properties:partitions}";
         assertThat(resolved(inFile)).isEqualTo(inFile);
         assertThat(resolved("${dir:" + directory + ":password}")).isEqualTo("hunter2\n");
