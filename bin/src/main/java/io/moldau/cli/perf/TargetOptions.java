@@ -5,6 +5,7 @@ import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.TopicFinder;
+import io.moldau.config.KeyTable;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ final class TargetOptions {
 
     /** The partitions of the topic. Fails at once when it does not exist or no broker answers. */
     List<TopicPartition> partitions(Console console, AdminFactory admins) {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = admins.apply(connection(console))) {
             return TopicFinder.find(admin, topic).partitions().stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();
@@ -52,6 +53,11 @@ final class TargetOptions {
     Map<String, String> connection(Console console) {
         Map<String, String> all = cluster.properties(console);
         all.putIfAbsent("client.id", "moldau-perf");
+        properties.forEach((name, value) -> {
+            if (KeyTable.admin().find(name) != null) {
+                all.put(name, value);
+            }
+        });
         return all;
     }
 }

@@ -167,7 +167,7 @@ public final class Consume implements Callable<Integer> {
         }
         Pattern pattern = regex ? pattern() : null;
         if (pattern == null) {
-            try (Admin admin = admins.apply(cluster.properties(console))) {
+            try (Admin admin = admins.apply(consumerProperties())) {
                 topics.forEach(topic -> TopicFinder.find(admin, topic));
             }
         }
@@ -202,7 +202,7 @@ public final class Consume implements Callable<Integer> {
     /** Uses the admin client, which fails at once when no broker answers; a consumer would keep trying. */
     private List<Integer> partitions(String topic) {
         List<Integer> all;
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = admins.apply(consumerProperties())) {
             all = TopicFinder.find(admin, topic).partitions().stream()
                     .map(PartitionDescription::partition)
                     .toList();

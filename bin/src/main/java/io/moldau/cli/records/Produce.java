@@ -144,7 +144,7 @@ public final class Produce implements Callable<Integer> {
 
     /** A producer would keep trying to connect until the delivery timeout of every record. */
     private void checkConnection() {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = admins.apply(producerProperties())) {
             ClusterOptions.await(admin.topics());
         }
     }

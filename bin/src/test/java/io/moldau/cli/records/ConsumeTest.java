@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.records.RecordReader.Incoming;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,7 @@ class ConsumeTest {
 
     private final FakeConsole console = new FakeConsole();
     private final FakeTopic topic = new FakeTopic(2);
+    private final Map<String, String> adminProperties = new HashMap<>();
     private final FakeGroup group = new FakeGroup();
 
     ConsumeTest() {
@@ -29,6 +32,13 @@ class ConsumeTest {
 
         assertThat(console.out().lines()).containsExactlyInAnyOrder("a0", "a1", "a2", "a3", "a4", "b0");
         assertThat(topic.closed).isTrue();
+    }
+
+    @Test
+    void theAdminClientConnectsWithTheSameProperties() {
+        run("t", "--exit", "-X", "security.protocol=SSL");
+
+        assertThat(adminProperties).containsEntry("security.protocol", "SSL");
     }
 
     @Test
@@ -184,7 +194,13 @@ class ConsumeTest {
     private int run(String... arguments) {
         return console.run(
                 c -> new Consume(
-                        c, servers -> new FakeAdmin().topic("t", 2).topic("u", 1), properties -> topic, group::open),
+                        c,
+                        settings -> {
+                            adminProperties.putAll(settings);
+                            return new FakeAdmin().topic("t", 2).topic("u", 1);
+                        },
+                        properties -> topic,
+                        group::open),
                 arguments);
     }
 }

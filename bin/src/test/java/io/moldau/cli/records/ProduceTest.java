@@ -6,7 +6,9 @@ import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.records.RecordReader.Incoming;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,7 @@ class ProduceTest {
 
     private final FakeConsole console = new FakeConsole();
     private final FakeTopic topic = new FakeTopic(2);
+    private final Map<String, String> adminProperties = new HashMap<>();
 
     @Test
     void eachLineIsARecordAndItsOffsetIsPrinted() {
@@ -22,6 +25,13 @@ class ProduceTest {
         assertThat(output()).isEqualTo("t: stored 2 records in 1 partition (? ms)\n");
         assertThat(written(0)).extracting(r -> text(r.value())).containsExactly("a", "b");
         assertThat(topic.closed).isTrue();
+    }
+
+    @Test
+    void theAdminClientConnectsWithTheSameProperties() {
+        run("", "t", "-X", "security.protocol=SSL");
+
+        assertThat(adminProperties).containsEntry("security.protocol", "SSL");
     }
 
     @Test
@@ -104,10 +114,16 @@ class ProduceTest {
     private int run(String input, String... arguments) {
         return console.input(input)
                 .run(
-                        c -> new Produce(c, servers -> new FakeAdmin(), properties -> {
-                            topic.properties = properties;
-                            return topic;
-                        }),
+                        c -> new Produce(
+                                c,
+                                settings -> {
+                                    adminProperties.putAll(settings);
+                                    return new FakeAdmin();
+                                },
+                                properties -> {
+                                    topic.properties = properties;
+                                    return topic;
+                                }),
                         arguments);
     }
 
