@@ -22,7 +22,7 @@ public record AuthorizerConfig(boolean enabled, Set<String> superUsers, boolean 
 
     private static final String CLASS = "authorizer.class.name";
 
-    /** Kafka's authorizers of all versions, which decide alike. */
+    /** The authorizer classes of all Kafka versions; they make the same decisions. */
     private static final List<String> CLASSES = List.of(
             "kafka.security.authorizer.AclAuthorizer",
             "kafka.security.auth.SimpleAclAuthorizer",

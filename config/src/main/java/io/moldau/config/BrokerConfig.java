@@ -75,12 +75,12 @@ public record BrokerConfig(
                 review.warnings());
     }
 
-    /** Describes topic defaults that are valid each by itself but contradict each other; empty if there are none. */
+    /** Describes topic defaults that are individually valid but contradict each other; empty if there are none. */
     public Optional<String> contradiction() {
         return settings.orderProblem("log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
     }
 
-    /** Names the id under both keys, as Kafka does; broker.id counts where they differ. */
+    /** Sets both broker.id and node.id, as Kafka does; broker.id wins if they differ. */
     private static Map<String, String> withBothIds(Map<String, String> properties) {
         Map<String, String> both = new TreeMap<>(properties);
         String id = properties.getOrDefault("broker.id", properties.get("node.id"));
@@ -101,9 +101,9 @@ public record BrokerConfig(
     }
 
     /**
-     * This configuration with the dynamic settings that the cluster stores. No stored setting is an error: invalid ones
-     * are left out, and listeners that contradict each other take no effect until the broker restarts; topic defaults
-     * with a {@link #contradiction} do take effect.
+     * This configuration with the dynamic settings that the cluster stores. A stored setting never causes an error:
+     * invalid ones are left out, and listeners that contradict each other take no effect until the broker restarts;
+     * topic defaults with a {@link #contradiction} do take effect.
      *
      * @param ignored receives one line for each setting that is left out or takes no effect for such a reason
      */

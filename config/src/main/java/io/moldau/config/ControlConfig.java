@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param imbalancePercent percentage of a broker's preferred partitions that other brokers may lead before leaders are
  *     moved back
  * @param controlledShutdown whether a stopping broker first moves its leaders to other brokers (controlled shutdown)
- * @param shutdownAttempts how often a stopping broker sends ControlledShutdown requests, at least once
+ * @param shutdownAttempts how many times a stopping broker sends ControlledShutdown requests, at least once
  * @param timeoutMs how long to wait for a connection or a response
  */
 public record ControlConfig(

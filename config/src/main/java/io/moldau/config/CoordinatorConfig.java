@@ -11,7 +11,7 @@ package io.moldau.config;
 public record CoordinatorConfig(
         int appendTimeoutMs, int loadBufferBytes, long checkpointRecords, long checkpointIntervalMs) {
 
-    /** @param loadBufferKey differs between the kinds of coordinators */
+    /** @param loadBufferKey the key for {@code loadBufferBytes}; groups and transactions each have their own */
     static CoordinatorConfig of(Settings settings, String loadBufferKey) {
         return new CoordinatorConfig(
                 settings.getInt("offsets.commit.timeout.ms"),

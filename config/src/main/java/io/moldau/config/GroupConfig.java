@@ -5,7 +5,7 @@ package io.moldau.config;
  *
  * @param initialRebalanceDelayMs how long an empty group waits for further members after the first one joins
  * @param minSessionTimeoutMs bounds of the session timeout that a member may request
- * @param maxSize most members of a group
+ * @param maxSize maximum members of a group
  * @param maxOffsetMetadataLength longest metadata of a committed offset, in characters
  * @param offsetRetentionMs how long offsets are kept after their group is empty or no longer consumes the topic
  * @param retentionCheckIntervalMs how often expired offsets are deleted

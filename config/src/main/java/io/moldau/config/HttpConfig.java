@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP port of a broker.
  *
- * @param address what the port is bound to; null without an HTTP port
- * @param names by which browsers may know it, besides its address and those of the listeners
+ * @param address the bind address; null without an HTTP port
+ * @param names host names that browsers may use, besides the bind address and the listeners' hosts
  * @param showsMessages whether it serves the records of topics
- * @param clientFile has the client properties under which it reads the cluster; null for an anonymous client
+ * @param clientFile the file of client properties with which it reads the cluster; null for an anonymous client
  */
 public record HttpConfig(
         @Nullable HostPort address,

@@ -4,7 +4,7 @@ package io.moldau.config;
 public enum KeyEffect {
     /** No effect yet. */
     NONE,
-    /** Not supported yet, but a protection: a broker refuses to start with a value other than the default. */
+    /** An unsupported security feature: a broker refuses to start with a value other than the default. */
     REFUSED,
     /** Read from the properties file alone, at start. */
     FROM_FILE,

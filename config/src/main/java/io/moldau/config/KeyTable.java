@@ -78,12 +78,12 @@ public final class KeyTable {
         return Admin.TABLE;
     }
 
-    /** Whether any kind of program has a key of this name. */
+    /** Whether any table has a key of this name. */
     static boolean isKnown(String name) {
         return Stream.of(broker(), topic(), producer(), consumer(), admin()).anyMatch(table -> table.has(name));
     }
 
-    /** What precedes the keys that are set for one listener. */
+    /** The prefix of the keys that are set for one listener. */
     static String prefixOf(String listener) {
         return LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
     }

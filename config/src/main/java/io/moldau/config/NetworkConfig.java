@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxQueuedRequestBytes limit on the bytes of requests in progress; -1 derives it from the heap
  * @param sendBufferBytes SO_SNDBUF, -1 for the system's default
  * @param receiveBufferBytes SO_RCVBUF, -1 for the system's default
- * @param maxConnectionsPerIpOverrides limits of single IP addresses, in the form of {@link java.net.InetAddress}
+ * @param maxConnectionsPerIpOverrides limits for individual IP addresses, in the form of {@link java.net.InetAddress}
  */
 public record NetworkConfig(
         List<Endpoint> listeners,
@@ -44,7 +44,7 @@ public record NetworkConfig(
 
     private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|[0-9a-f]+(:[0-9a-f]+){7}");
 
-    /** The most open connections from {@code address}. */
+    /** The maximum number of open connections from {@code address}. */
     public int maxConnectionsOf(String address) {
         return maxConnectionsPerIpOverrides.getOrDefault(address, maxConnectionsPerIp);
     }

@@ -44,7 +44,7 @@ public final class PasswordEncoder {
     /**
      * The broker's settings with their passwords in clear text.
      *
-     * @param ignored receives a line for each password that no secret decrypts; like Kafka, the broker does without it
+     * @param ignored receives a line for each password that no secret decrypts; like Kafka, the broker ignores it
      */
     public Settings decrypted(Consumer<String> ignored) {
         return broker.withOwn(stored -> {
@@ -59,7 +59,7 @@ public final class PasswordEncoder {
         });
     }
 
-    /** The new stored form of each password that is still encrypted under the old secret, by its present one. */
+    /** Re-encrypts the passwords that still use the old secret; maps each old stored value to the new one. */
     public Map<String, String> reencoded(Map<String, String> stored, RandomGenerator random) {
         Map<String, String> replacements = new HashMap<>();
         stored.forEach((name, value) -> {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxRequestBytes largest record, and largest request
  * @param deliveryTimeoutMs how long a record may take from send to its acknowledgement, retries included
  * @param ignoreKeys whether records with a key are partitioned like those without
- * @param transactionalId names the producer to the coordinator of its transactions; null for a producer without
+ * @param transactionalId null for a non-transactional producer
  * @param transactionTimeoutMs after which the coordinator aborts an open transaction
  * @param warnings unknown keys and keys without effect, for the log
  */

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
  *
  * @param windowSeconds the longest delay for too much request time or too many connections of one address
  * @param burstSeconds a client that was idle may use the quota of this many seconds at once
- * @param mutationBurstSeconds the same for controller mutations
+ * @param mutationBurstSeconds the burst, in seconds of quota, for controller mutations
  * @param maxConnectionRate new connections per second on all listeners that clients use (KIP-612)
- * @param listenerConnectionRates new connections per second, of the listeners that have a limit of their own
- * @param listenerConnections most open connections, of the listeners that have a limit of their own (KIP-402)
+ * @param listenerConnectionRates new connections per second, for the listeners that have a limit of their own
+ * @param listenerConnections maximum open connections, for the listeners that have a limit of their own (KIP-402)
  */
 public record QuotaConfig(
         int windowSeconds,
@@ -39,7 +39,7 @@ public record QuotaConfig(
                 byListener(settings, listeners, "max.connections"));
     }
 
-    /** A listener's limit holds in addition to the broker's, so the key without a prefix is no default for it. */
+    /** A listener's limit holds in addition to the broker's, so the key without a prefix is not its default. */
     private static Map<String, Integer> byListener(Settings settings, List<Endpoint> listeners, String key) {
         return listeners.stream()
                 .map(Endpoint::listener)

@@ -76,7 +76,10 @@ public record QuotaEntity(
         return names;
     }
 
-    /** The parts as messages have them: {@code part} receives the entity type and the name, null for the default. */
+    /**
+     * Converts the parts for a request or response: {@code part} receives the entity type and the name, null for the
+     * default.
+     */
     public <T> List<T> parts(BiFunction<String, @Nullable String, T> part) {
         List<T> parts = new ArrayList<>();
         names().forEach((type, name) -> parts.add(part.apply(type, name.equals(DEFAULT) ? null : name)));
@@ -103,8 +106,8 @@ public record QuotaEntity(
     }
 
     /**
-     * The entities whose quotas may apply to this address, or to the client with this user and this id. Of each type,
-     * the quota of the first entity that has one applies (KIP-55).
+     * The entities whose quotas may apply to this address, or to the client with this user and this id. For each quota
+     * type, the first entity with such a quota wins (KIP-55).
      */
     public List<QuotaEntity> precedence() {
         return ip != null
@@ -121,8 +124,8 @@ public record QuotaEntity(
     }
 
     /**
-     * The clients with which this one shares a quota of {@code owner}: those that have its names in the parts that the
-     * owner has. Under a default each name thus has the whole quota.
+     * The clients that share a quota of {@code owner} with this one: this entity, reduced to the parts that the owner
+     * has. A default quota therefore applies to each name separately.
      */
     public QuotaEntity sharing(QuotaEntity owner) {
         return new QuotaEntity(owner.user == null ? null : user, owner.clientId == null ? null : clientId, ip);

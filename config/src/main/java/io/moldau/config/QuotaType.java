@@ -3,7 +3,7 @@ package io.moldau.config;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a client quota limits. Each limit holds on each broker by itself. */
+/** What a client quota limits. Each limit applies per broker. */
 public enum QuotaType {
     /** Bytes of produce requests per second (KIP-13). */
     PRODUCE("producer_byte_rate"),
@@ -39,7 +39,7 @@ public enum QuotaType {
      * A limit as ZooKeeper stores it. A Kafka broker does not start if it finds a fraction where it expects a whole
      * number.
      *
-     * @throws IllegalArgumentException that says why this is no valid limit
+     * @throws IllegalArgumentException if the limit is invalid, with the reason
      */
     public String format(double limit) {
         boolean isWhole = this != REQUEST && this != CONTROLLER_MUTATION;
@@ -57,7 +57,7 @@ public enum QuotaType {
     /**
      * Reads a limit.
      *
-     * @throws IllegalArgumentException that says why the text is no valid limit
+     * @throws IllegalArgumentException if the text is not a valid limit, with the reason
      */
     public double parse(String text) {
         try {

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of a broker's replica fetchers, and of its leaders' ISRs.
  *
  * @param maxLagMs how long a follower may be behind the leader's log end offset before it leaves the ISR
- * @param fetchMaxBytes most bytes of one partition in one response; a first batch may be larger
- * @param fetchResponseMaxBytes most bytes in one response; a first batch may be larger
+ * @param fetchMaxBytes maximum bytes of one partition in one response; a first batch may be larger
+ * @param fetchResponseMaxBytes maximum bytes in one response; a first batch may be larger
  * @param fetchMinBytes bytes that a leader collects before it responds
  * @param fetchMaxWaitMs longest time that a leader delays a response
  * @param fetchBackoffMs longest wait after failures

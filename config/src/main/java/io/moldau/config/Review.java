@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 final class Review {
 
-    /** A file that serves kcat as well has these beside the keys of Java clients. */
+    /** Keys of librdkafka, which appear in properties files that are shared with kcat. */
     private static final Set<String> LIBRDKAFKA_KEYS = Set.of("ssl.ca.location", "sasl.username", "sasl.password");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");

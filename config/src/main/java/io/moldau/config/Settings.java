@@ -23,7 +23,7 @@ public final class Settings {
     private record Layer(ConfigSource source, Map<String, String> values) {}
 
     /** A value of a key, in the unit of the name that sets it. */
-    private record Found(String name, String text, long factor, ConfigSource source) {}
+    private record Candidate(String name, String text, long factor, ConfigSource source) {}
 
     private final KeyTable table;
     private final List<Layer> layers;
@@ -52,7 +52,7 @@ public final class Settings {
                 null);
     }
 
-    /** These settings with other values in place of the dynamic settings of this broker alone. */
+    /** A copy with {@code change} applied to the per-broker dynamic settings. */
     Settings withOwn(UnaryOperator<Map<String, String>> change) {
         return new Settings(
                 table,
@@ -78,7 +78,10 @@ public final class Settings {
         return overriddenBy(KeyTable.prefixOf(listener));
     }
 
-    /** The same for one SASL mechanism, with {@code listener.name.<listener>.<mechanism>.<key>} above both. */
+    /**
+     * The settings of one SASL mechanism on a listener: {@code listener.name.<listener>.<mechanism>.<key>} overrides
+     * the listener's and the broker's value.
+     */
     public Settings ofListener(String listener, String mechanism) {
         return ofListener(listener)
                 .overriddenBy(KeyTable.prefixOf(listener) + mechanism.toLowerCase(Locale.ROOT) + ".");
@@ -226,14 +229,14 @@ public final class Settings {
      * the key itself: a value in hours alone is the source of nothing.
      */
     public ConfigEntry entry(ConfigKey key) {
-        List<Found> found = found(key).stream()
+        List<Candidate> candidates = candidates(key).stream()
                 .filter(f -> key.fallbacks().stream()
                         .noneMatch(other -> !other.isSynonym() && other.name().equals(f.name())))
                 .toList();
         String brokerKey = brokerKey(key);
-        List<Found> shown = Stream.concat(
-                        found.stream().takeWhile(f -> f.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG),
-                        found.stream()
+        List<Candidate> shown = Stream.concat(
+                        candidates.stream().takeWhile(f -> f.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG),
+                        candidates.stream()
                                 .dropWhile(f -> f.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG
                                         || !f.name().equals(brokerKey)))
                 .toList();
@@ -269,11 +272,11 @@ public final class Settings {
     }
 
     private @Nullable Object parsed(ConfigKey key) {
-        List<Found> found = found(key);
-        if (found.isEmpty()) {
+        List<Candidate> candidates = candidates(key);
+        if (candidates.isEmpty()) {
             return null;
         }
-        Found strongest = found.get(0);
+        Candidate strongest = candidates.get(0);
         Object value = key.type().parse(strongest.text());
         return strongest.factor() == 1 ? value : scaled(((Number) value).longValue(), strongest.factor());
     }
@@ -287,44 +290,44 @@ public final class Settings {
     }
 
     /** Every value of the key, strongest source first. */
-    private List<Found> found(ConfigKey key) {
-        List<Found> found = new ArrayList<>();
+    private List<Candidate> candidates(ConfigKey key) {
+        List<Candidate> candidates = new ArrayList<>();
         Fallback own = Fallback.synonym(key.name());
         if (base == null) {
-            find(names(own, key), found);
+            find(names(own, key), candidates);
         } else {
-            findSet(List.of(own), found);
+            findSet(List.of(own), candidates);
             if (key.fallbacks().isEmpty()) {
-                findDefault(List.of(own), found);
+                findDefault(List.of(own), candidates);
             }
             for (Fallback fallback : key.fallbacks()) {
-                base.find(names(fallback, base.table.get(fallback.name())), found);
+                base.find(names(fallback, base.table.get(fallback.name())), candidates);
             }
         }
-        return found;
+        return candidates;
     }
 
-    private void find(List<Fallback> names, List<Found> found) {
-        findSet(names, found);
-        findDefault(names, found);
+    private void find(List<Fallback> names, List<Candidate> candidates) {
+        findSet(names, candidates);
+        findDefault(names, candidates);
     }
 
-    private void findSet(List<Fallback> names, List<Found> found) {
+    private void findSet(List<Fallback> names, List<Candidate> candidates) {
         for (Layer layer : layers) {
             for (Fallback name : names) {
                 String text = layer.values().get(name.name());
                 if (text != null) {
-                    found.add(new Found(name.name(), text, name.factor(), layer.source()));
+                    candidates.add(new Candidate(name.name(), text, name.factor(), layer.source()));
                 }
             }
         }
     }
 
-    private void findDefault(List<Fallback> names, List<Found> found) {
+    private void findDefault(List<Fallback> names, List<Candidate> candidates) {
         for (Fallback name : names) {
             String text = table.findOrUnknown(name.name()).defaultValue();
             if (text != null) {
-                found.add(new Found(name.name(), text, name.factor(), ConfigSource.DEFAULT_CONFIG));
+                candidates.add(new Candidate(name.name(), text, name.factor(), ConfigSource.DEFAULT_CONFIG));
             }
         }
     }

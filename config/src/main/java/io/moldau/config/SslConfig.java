@@ -109,7 +109,7 @@ public record SslConfig(
         return value == null || value.isEmpty() ? null : value;
     }
 
-    /** These settings with the stores of others: nothing else changes while a listener is open. */
+    /** A copy with the key store and trust store of {@code other}: nothing else changes while a listener is open. */
     public SslConfig withStoresOf(SslConfig other) {
         return new SslConfig(
                 other.keyStore,

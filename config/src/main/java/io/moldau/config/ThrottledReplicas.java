@@ -12,13 +12,13 @@ public final class ThrottledReplicas {
     private static final ThrottledReplicas NONE = new ThrottledReplicas(false, Set.of());
 
     private final boolean all;
-    private final Set<Replica> some;
+    private final Set<Replica> replicas;
 
     private record Replica(int partition, int brokerId) {}
 
-    private ThrottledReplicas(boolean all, Set<Replica> some) {
+    private ThrottledReplicas(boolean all, Set<Replica> replicas) {
         this.all = all;
-        this.some = some;
+        this.replicas = replicas;
     }
 
     /** Parses elements that are valid by the key's table: {@code *}, or {@code partition:broker}, or empty. */
@@ -26,14 +26,14 @@ public final class ThrottledReplicas {
         if (elements.contains(ALL_REPLICAS)) {
             return ALL;
         }
-        Set<Replica> some = new HashSet<>();
+        Set<Replica> replicas = new HashSet<>();
         for (String element : elements) {
             int colon = element.indexOf(':');
             if (colon > 0) {
-                some.add(new Replica(number(element.substring(0, colon)), number(element.substring(colon + 1))));
+                replicas.add(new Replica(number(element.substring(0, colon)), number(element.substring(colon + 1))));
             }
         }
-        return some.isEmpty() ? NONE : new ThrottledReplicas(false, Set.copyOf(some));
+        return replicas.isEmpty() ? NONE : new ThrottledReplicas(false, Set.copyOf(replicas));
     }
 
     /** Numbers beyond an int match no partition and no broker. */
@@ -47,6 +47,6 @@ public final class ThrottledReplicas {
 
     /** Whether the replica of this partition on this broker is throttled. */
     public boolean contains(int partition, int brokerId) {
-        return all || (!some.isEmpty() && some.contains(new Replica(partition, brokerId)));
+        return all || (!replicas.isEmpty() && replicas.contains(new Replica(partition, brokerId)));
     }
 }

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  * changed override results in a new instance.
  *
  * @param settings every topic key by name with its source, for DescribeConfigs
- * @param compressionType how batches are stored: in a codec, {@code uncompressed}, or {@code producer} for as they come
+ * @param compressionType how batches are stored: in a codec, {@code uncompressed}, or {@code producer} to keep the
+ *     producer's codec
  * @param compressionLevel of that codec; -1 for its own default
  * @param maxMessageBytes largest batch accepted, as compressed
  * @param minInSyncReplicas in-sync replicas that a write with acks=all needs
@@ -140,7 +141,7 @@ public record TopicConfig(
     }
 
     /**
-     * Describes overrides that are valid each by itself but contradict each other or the broker's settings. Empty if
+     * Describes overrides that are individually valid but contradict each other or the broker's settings. Empty if
      * there are none, and if the broker's settings alone contradict each other.
      */
     public static Optional<String> contradictionIn(Map<String, String> overrides, BrokerConfig broker) {

@@ -4,8 +4,8 @@ package io.moldau.config;
  * Defaults for new topics, and whether topics may be created automatically or deleted.
  *
  * @param autoCreate whether a metadata request for an unknown topic may create it
- * @param offsets of the topic in which groups are kept
- * @param transactions of the topic in which transactional ids are kept
+ * @param offsets the settings of {@code __consumer_offsets}
+ * @param transactions the settings of {@code __transaction_state}
  */
 public record TopicCreationConfig(
         int partitions,
@@ -18,8 +18,8 @@ public record TopicCreationConfig(
     /**
      * The settings of an internal topic when it is created.
      *
-     * @param maxReplicationFactor of each partition, where as many brokers live
-     * @param minIsr its min.insync.replicas, where a partition has as many replicas
+     * @param maxReplicationFactor the replication factor, if enough brokers are live
+     * @param minIsr its min.insync.replicas, if a partition has that many replicas
      */
     public record Internal(int partitions, int maxReplicationFactor, int minIsr, int segmentBytes) {}
 

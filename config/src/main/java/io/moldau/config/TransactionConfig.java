@@ -3,11 +3,11 @@ package io.moldau.config;
 /**
  * What transactional producers may ask for, and how long transactional ids are kept.
  *
- * @param log how coordinators treat the logs in which transactional ids are kept
+ * @param log how coordinators read and write the transaction log
  * @param maxTimeoutMs the longest timeout that a producer may ask for
- * @param abortIntervalMs how often transactions that have outlived their timeout are looked for
+ * @param abortIntervalMs how often the coordinator checks for timed-out transactions
  * @param idExpirationMs how long a transactional id without an open transaction is kept after its last use
- * @param idExpirationIntervalMs how often such ids are looked for
+ * @param idExpirationIntervalMs how often the coordinator checks for expired ids
  */
 public record TransactionConfig(
         CoordinatorConfig log, int maxTimeoutMs, int abortIntervalMs, int idExpirationMs, int idExpirationIntervalMs) {

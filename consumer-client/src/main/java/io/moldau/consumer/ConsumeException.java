@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 /** A consumer cannot do what was asked. */
 public final class ConsumeException extends RuntimeException {
 
-    /** What a caller may want to distinguish. */
+    /** The reasons that a caller may want to distinguish. */
     public enum Reason {
         /** A partition has no position, and {@code auto.offset.reset} is none. */
         NO_POSITION,
-        /** The log does not reach the position, or no longer does, and {@code auto.offset.reset} is none. */
+        /** The position is outside the log, and {@code auto.offset.reset} is none. */
         OFFSET_OUT_OF_RANGE,
         /** Records are damaged. The consumer can seek past them. */
         CORRUPT,
         /** A deserializer failed. The consumer can seek past the record. */
         DESERIALIZATION,
-        /** The broker refuses the request, and repeating it would not help. */
+        /** The broker refuses the request, and retrying it would not help. */
         REFUSED,
         /** This consumer is no longer a member of the group, and nothing was committed. The next poll joins again. */
         NOT_A_MEMBER,
@@ -41,7 +41,7 @@ public final class ConsumeException extends RuntimeException {
     private final Reason reason;
     private final transient @Nullable TopicPartition partition;
 
-    /** For the library. */
+    /** Internal: applications do not call this. */
     public ConsumeException(
             Reason reason, @Nullable TopicPartition partition, String message, @Nullable Throwable cause) {
         super(partition == null ? message : partition + ": " + message, cause);
@@ -49,12 +49,12 @@ public final class ConsumeException extends RuntimeException {
         this.partition = partition;
     }
 
-    /** For the library. */
+    /** Internal: applications do not call this. */
     public ConsumeException(Reason reason, @Nullable TopicPartition partition, String message) {
         this(reason, partition, message, null);
     }
 
-    /** For the library. */
+    /** Internal: applications do not call this. */
     public static ConsumeException of(GroupFailure failure) {
         ErrorCode error = failure.error();
         Reason reason = switch (error) {

@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * Reads records from partitions: those that the user assigns, or those that a group assigns to this consumer as its
  * member.
  *
- * <p>For one thread at a time, except {@link #wakeup}, which is for other threads. A loop of the consumer's own fetches
- * ahead between polls, within {@code fetch.max.bytes}; the polling thread decompresses and deserializes. The loop also
- * sends the heartbeats of a member, but a member that does not poll for {@code max.poll.interval.ms} leaves its group.
+ * <p>For one thread at a time, except {@link #wakeup}, which is for other threads. The consumer's background loop
+ * fetches ahead between polls, within {@code fetch.max.bytes}; the polling thread decompresses and deserializes. The
+ * loop also sends the heartbeats of a member, but a member that does not poll for {@code max.poll.interval.ms} leaves
+ * its group.
  *
  * <p>With a {@code group.id} a partition begins where the group has committed. Unless {@code enable.auto.commit} is
  * false, the consumer commits what polls have returned: at a later poll, before a rebalance revokes partitions, and in
@@ -57,7 +58,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     private final Assignment assignment;
     private final Poller<K, V> poller;
     private final @Nullable GroupMember member;
-    private final SingleThreadGuard user = new SingleThreadGuard();
+    private final SingleThreadGuard threadGuard = new SingleThreadGuard();
 
     /** @param member null without a {@code group.id} */
     Consumer(
@@ -83,9 +84,9 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /**
      * Subscribes to topics as a member of the group, which assigns partitions to this consumer during later polls.
-     * Replaces an earlier subscription; without topics the same as {@link #unsubscribe}.
+     * Replaces an earlier subscription; an empty collection is equivalent to {@link #unsubscribe}.
      *
-     * @throws IllegalStateException without a {@code group.id}, or while partitions are assigned by hand
+     * @throws IllegalStateException without a {@code group.id}, or while partitions are assigned manually
      */
     public void subscribe(Collection<String> topics, RebalanceListener listener) {
         if (topics.isEmpty()) {
@@ -100,13 +101,13 @@ public final class Consumer<K, V> implements AutoCloseable {
         subscribe(topics, RebalanceListener.NONE);
     }
 
-    /** Subscribes to the topics whose whole names match, also to those that are created later. */
+    /** Subscribes to the topics whose whole names match, including topics that are created later. */
     public void subscribe(Pattern topics, RebalanceListener listener) {
         subscribe(new TopicSelection.Matching(topics), listener);
     }
 
     private void subscribe(TopicSelection selection, RebalanceListener listener) {
-        user.run(() -> {
+        threadGuard.run(() -> {
             Rebalances rebalances = member().rebalances();
             poller.takeEvents();
             if (!rebalances.isSubscribed() && !assignment.isEmpty()) {
@@ -122,11 +123,11 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Ends the subscription and leaves the group, or gives up the partitions assigned by hand. Does not commit by
+     * Ends the subscription and leaves the group, or gives up the partitions assigned manually. Does not commit by
      * itself, as in Kafka; a {@link RebalanceListener} can.
      */
     public void unsubscribe() {
-        user.run(() -> {
+        threadGuard.run(() -> {
             poller.takeEvents();
             if (member != null && member.rebalances().isSubscribed()) {
                 member.rebalances().unsubscribe("the user unsubscribed", () -> {});
@@ -138,7 +139,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** Commits what polls have returned, and waits; fails as {@link #commitSync(Map, Duration)}. */
     public void commitSync(Duration timeout) {
-        user.run(() -> member().commits().sync(assignment.consumed(), timeout));
+        threadGuard.run(() -> member().commits().sync(assignment.consumed(), timeout));
     }
 
     /**
@@ -147,35 +148,35 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws ConsumeException if the offsets are not committed; after a timeout they may be committed later
      */
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
-        user.run(() -> member().commits().sync(Map.copyOf(offsets), timeout));
+        threadGuard.run(() -> member().commits().sync(Map.copyOf(offsets), timeout));
     }
 
     /** Commits what polls have returned, without waiting; {@code callback} receives the result. */
     public void commitAsync(CommitCallback callback) {
-        user.run(() -> member().commits().async(assignment.consumed(), callback));
+        threadGuard.run(() -> member().commits().async(assignment.consumed(), callback));
     }
 
     /** Commits offsets without waiting; {@code callback} receives the result. A failed request is not repeated. */
     public void commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets, CommitCallback callback) {
-        user.run(() -> member().commits().async(offsets, callback));
+        threadGuard.run(() -> member().commits().async(offsets, callback));
     }
 
-    /** The offsets that the group has committed; without the partitions that have none. */
+    /** The offsets that the group has committed; omits the partitions that have none. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions, Duration timeout) {
-        return user.call(() -> member().commits().committed(Set.copyOf(partitions), timeout));
+        return threadGuard.call(() -> member().commits().committed(Set.copyOf(partitions), timeout));
     }
 
     /**
-     * This consumer as a member of its group, as it is now, for a transactional producer that commits the offsets of
+     * The current group membership, for a transactional producer that commits the offsets of
      * what this consumer has read. Valid until the next poll.
      */
     public ConsumerGroupMetadata groupMetadata() {
-        return user.call(() -> member().commits().metadata(Duration.ofMillis(config.apiTimeoutMs())));
+        return threadGuard.call(() -> member().commits().metadata(Duration.ofMillis(config.apiTimeoutMs())));
     }
 
     /** Reads exactly these partitions from now on; those assigned before keep their positions. */
     public void assign(Collection<TopicPartition> partitions) {
-        user.run(() -> {
+        threadGuard.run(() -> {
             if (member != null && member.rebalances().isSubscribed()) {
                 throw new IllegalStateException("topics are subscribed to: unsubscribe first");
             }
@@ -193,27 +194,27 @@ public final class Consumer<K, V> implements AutoCloseable {
         if (offset < 0) {
             throw new IllegalArgumentException("offset is negative: " + offset);
         }
-        user.run(() -> assignment.start(partition, new StartPosition.At(offset)));
+        threadGuard.run(() -> assignment.start(partition, new StartPosition.At(offset)));
     }
 
     /** Continues at the first record of each partition. */
     public void seekToBeginning(Collection<TopicPartition> partitions) {
-        user.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.EARLIEST)));
+        threadGuard.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.EARLIEST)));
     }
 
     /** Continues after the last record of each partition. */
     public void seekToEnd(Collection<TopicPartition> partitions) {
-        user.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.LATEST)));
+        threadGuard.run(() -> partitions.forEach(partition -> assignment.start(partition, StartPosition.LATEST)));
     }
 
     /** Returns no records of these partitions until {@link #resume}; they keep their positions. */
     public void pause(Collection<TopicPartition> partitions) {
-        user.run(() -> partitions.forEach(partition -> assignment.setPaused(partition, true)));
+        threadGuard.run(() -> partitions.forEach(partition -> assignment.setPaused(partition, true)));
     }
 
     /** Ends {@link #pause}. */
     public void resume(Collection<TopicPartition> partitions) {
-        user.run(() -> partitions.forEach(partition -> assignment.setPaused(partition, false)));
+        threadGuard.run(() -> partitions.forEach(partition -> assignment.setPaused(partition, false)));
     }
 
     /** The paused partitions. */
@@ -229,7 +230,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws WakeupException after {@link #wakeup}
      */
     public List<ConsumerRecord<K, V>> poll(Duration timeout) {
-        return user.call(() -> {
+        return threadGuard.call(() -> {
             if (assignment.isEmpty() && (member == null || !member.rebalances().isSubscribed())) {
                 throw new IllegalStateException("nothing is assigned and nothing subscribed to");
             }
@@ -243,7 +244,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws ConsumeException if it is not found in time
      */
     public long position(TopicPartition partition, Duration timeout) {
-        return user.call(() -> poller.position(partition, timeout));
+        return threadGuard.call(() -> poller.position(partition, timeout));
     }
 
     /** How many offsets the position is behind the end that this consumer may read; empty before the first response. */
@@ -252,7 +253,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * What this consumer has done: the values of Kafka's metrics by the names of MBeans and attributes, such as {@code
+     * The current values of Kafka's consumer metrics, by MBean name and attribute, such as {@code
      * kafka.consumer:type=consumer-fetch-manager-metrics,client-id=…} and {@code records-lag-max}. Any thread.
      */
     public Map<String, Map<String, Object>> metrics() {
@@ -261,33 +262,33 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** The first offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions, Duration timeout) {
-        return user.call(() -> queries.ends(partitions, StartPosition.EARLIEST_TIMESTAMP, timeout));
+        return threadGuard.call(() -> queries.ends(partitions, StartPosition.EARLIEST_TIMESTAMP, timeout));
     }
 
     /** The offset after the last record of each partition that this consumer may read. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout) {
-        return user.call(() -> queries.ends(partitions, StartPosition.LATEST_TIMESTAMP, timeout));
+        return threadGuard.call(() -> queries.ends(partitions, StartPosition.LATEST_TIMESTAMP, timeout));
     }
 
     /**
-     * The first record of each partition with a timestamp or a later one.
+     * The first record of each partition at or after a timestamp.
      *
      * @param timestampsMs milliseconds since the epoch, at least 0
      * @return without the partitions that have no such record
      */
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(
             Map<TopicPartition, Long> timestampsMs, Duration timeout) {
-        return user.call(() -> queries.byTime(timestampsMs, timeout));
+        return threadGuard.call(() -> queries.byTime(timestampsMs, timeout));
     }
 
     /** The partitions of a topic; none if it does not exist. */
     public List<ClusterMetadata.Partition> partitionsFor(String topic, Duration timeout) {
-        return user.call(() -> queries.partitions(topic, timeout));
+        return threadGuard.call(() -> queries.partitions(topic, timeout));
     }
 
     /** All topics of the cluster. */
     public Map<String, Topic> listTopics(Duration timeout) {
-        return user.call(() -> queries.topics(null, timeout));
+        return threadGuard.call(() -> queries.topics(null, timeout));
     }
 
     /**
@@ -305,12 +306,12 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Closes the consumer and its connections. Before, within {@code timeout}: waits for the commits in flight and runs
-     * their callbacks, commits what polls have returned if auto-commit is on, and leaves the group, unless the member
-     * is static. May be called again.
+     * Closes the consumer and its connections. First, within {@code timeout}, it waits for the commits in flight and
+     * runs their callbacks, commits what polls have returned if auto-commit is on, and leaves the group, unless the
+     * member is static. May be called again.
      */
     public void close(Duration timeout) {
-        user.close(() -> {
+        threadGuard.close(() -> {
             events.close();
             try {
                 poller.leaveGroup(Deadline.after(timeout, runtime.clock()));

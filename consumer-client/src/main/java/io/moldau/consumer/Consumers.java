@@ -83,23 +83,28 @@ public final class Consumers {
         Clock clock = runtime.clock();
         ClusterClient client = runtime.newClient(config.client(), config.autoCreateTopics(), metrics);
         client.onAuthenticationFailure(events::onAuthenticationFailure);
-        ConsumerMetrics counted = new ConsumerMetrics(metrics, client.calls(), clock, config.readCommitted());
+        ConsumerMetrics consumerMetrics = new ConsumerMetrics(metrics, client.calls(), clock, config.readCommitted());
         Backoff backoff = runtime.newRetryBackoff(config.client());
         Fetcher fetcher = new Fetcher(config, client, clock, backoff, events::add);
         ConsumerGroupConfig groupConfig = config.group();
         ConsumerGroup group = groupConfig == null
                 ? null
                 : new ConsumerGroup(config, groupConfig, client, clock, backoff, events::add);
-        Assignment assignment = new Assignment(loop, fetcher, config.offsetReset(), group, counted);
+        Assignment assignment = new Assignment(loop, fetcher, config.offsetReset(), group, consumerMetrics);
         GroupMember member = null;
         if (group != null && groupConfig != null) {
-            counted.describeMember();
+            consumerMetrics.describeMember();
             Commits commits = new Commits(config, groupConfig, group, clock, loop, events, assignment);
             Rebalances rebalances = new Rebalances(group, loop, assignment, commits);
             member = new GroupMember(loop, groupConfig, group, commits, rebalances);
         }
         FetchBuffer<K, V> buffer = new FetchBuffer<>(
-                config, assignment, counted, keys, values, fetched -> loop.execute(() -> fetcher.onReleased(fetched)));
+                config,
+                assignment,
+                consumerMetrics,
+                keys,
+                values,
+                fetched -> loop.execute(() -> fetcher.onReleased(fetched)));
         return new Consumer<>(
                 config,
                 runtime,
@@ -108,7 +113,7 @@ public final class Consumers {
                 events,
                 new OffsetQueries(config, client, backoff, events),
                 assignment,
-                new Poller<>(config.maxPollRecords(), clock, events, assignment, buffer, member, counted),
+                new Poller<>(config.maxPollRecords(), clock, events, assignment, buffer, member, consumerMetrics),
                 member);
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface Deserializer<T> {
 
     /**
-     * The object for some bytes. What it throws fails the poll, and polls again until the consumer seeks past the
+     * Deserializes a key or a value. An exception fails this poll, and later ones until the consumer seeks past the
      * record.
      *
      * @param data from its position to its limit, valid during the call only; null for a null key or value

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Deserializers for plain types, for the formats that Kafka's own use. */
+/** Deserializers for plain types, in the formats of Kafka's serializers. */
 public final class Deserializers {
 
     private Deserializers() {}

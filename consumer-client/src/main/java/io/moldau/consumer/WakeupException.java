@@ -5,7 +5,7 @@ public final class WakeupException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library. */
+    /** Internal: applications do not call this. */
     public WakeupException() {
         super("the consumer was woken up");
     }

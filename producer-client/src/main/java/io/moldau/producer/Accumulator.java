@@ -77,7 +77,7 @@ final class Accumulator {
     }
 
     /** Moves this queue behind the others. */
-    void served(PartitionQueue queue) {
+    void moveToBack(PartitionQueue queue) {
         active.remove(queue);
         active.add(queue);
     }

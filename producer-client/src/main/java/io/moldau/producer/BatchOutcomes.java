@@ -61,29 +61,29 @@ final class BatchOutcomes {
     }
 
     /** The leader has responded. */
-    void answered(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
-        ErrorCode error = answer.error();
+    void onResponse(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse response) {
+        ErrorCode error = response.error();
         switch (error) {
-            case NONE -> delivered(queue, batch, answer.baseOffset(), answer.logAppendTimeMs());
+            case NONE -> completeBatch(queue, batch, response.baseOffset(), response.logAppendTimeMs());
             // The batch is in the log, but so far back that the leader no longer knows its offset.
-            case DUPLICATE_SEQUENCE_NUMBER -> delivered(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
-            case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> outOfSequence(queue, batch, answer);
+            case DUPLICATE_SEQUENCE_NUMBER -> completeBatch(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
+            case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> onOutOfSequence(queue, batch, response);
             case INVALID_PRODUCER_EPOCH -> {
                 ids.renew(queue.sequences().producerId());
-                outOfSequence(queue, batch, answer);
+                onOutOfSequence(queue, batch, response);
             }
-            case MESSAGE_TOO_LARGE -> tooLarge(queue, batch, answer);
-            default -> failed(queue, batch, answer);
+            case MESSAGE_TOO_LARGE -> onTooLarge(queue, batch, response);
+            default -> onError(queue, batch, response);
         }
     }
 
     /** There will be no response, because of acks=0. */
-    void sentWithoutAcks(PartitionQueue queue, ProducerBatch batch) {
-        delivered(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
+    void onSentWithoutAcks(PartitionQueue queue, ProducerBatch batch) {
+        completeBatch(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
     }
 
     /** The connection closed before the response. */
-    void lost(PartitionQueue queue, ProducerBatch batch, String why) {
+    void onDisconnect(PartitionQueue queue, ProducerBatch batch, String why) {
         cluster.refresh(queue.partition().topic());
         ProduceException cause = new ProduceException(
                 Reason.TIMED_OUT, batch + " got no answer: " + why, ErrorCode.NETWORK_EXCEPTION, null);
@@ -94,16 +94,16 @@ final class BatchOutcomes {
     void failBatch(PartitionQueue queue, ProducerBatch batch, ProduceException cause) {
         queue.remove(batch);
         if (batch.hasSequence()) {
-            queue.sequences().breakOff();
+            queue.sequences().markGap();
         }
         if (!batch.isDone()) {
             LOG.debug("Giving up {}: {}", batch, cause.getMessage());
-            metrics.failed(batch);
+            metrics.recordError(batch);
             batch.fail(cause);
         }
     }
 
-    private void delivered(PartitionQueue queue, ProducerBatch batch, long baseOffset, long logAppendTimeMs) {
+    private void completeBatch(PartitionQueue queue, ProducerBatch batch, long baseOffset, long logAppendTimeMs) {
         queue.remove(batch);
         queue.sequences().confirm();
         if (!batch.isDone()) {
@@ -117,50 +117,51 @@ final class BatchOutcomes {
      * last batches it wrote. If all earlier batches have results, the leader has lost batches that it had acknowledged,
      * and a new producer epoch begins.
      */
-    private void outOfSequence(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
-        boolean wasBroken = queue.sequences().isBroken();
-        boolean isLost = !wasBroken && !queue.hasUnansweredBefore(batch);
+    private void onOutOfSequence(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse response) {
+        boolean hadGap = queue.sequences().hasGap();
+        boolean isLost = !hadGap && !queue.hasUnansweredBefore(batch);
         // Only the coordinator gives a transactional producer a new epoch, after the transaction.
         if (!batch.hasSequence() || (isLost && config.transactionalId() != null)) {
-            failBatch(queue, batch, refusal(batch, answer));
+            failBatch(queue, batch, refusal(batch, response));
             return;
         }
         if (isLost) {
-            LOG.info("{}: leader answered {}; numbering anew", batch, answer.error());
-            queue.sequences().breakOff();
+            LOG.info("{}: leader answered {}; numbering anew", batch, response.error());
+            queue.sequences().markGap();
         }
-        retry(queue, batch, WriteStatus.NOT_WRITTEN, refusal(batch, answer));
+        retry(queue, batch, WriteStatus.NOT_WRITTEN, refusal(batch, response));
     }
 
     /**
      * The leader refuses the batch because of its size. An earlier attempt may be in the log: the limit can change in
      * between.
      */
-    private void tooLarge(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
+    private void onTooLarge(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse response) {
         if (batch.hasSequence() && batch.statusBeforeAttempt() == WriteStatus.UNCERTAIN) {
             String what = batch + " is too large now, and an earlier attempt may have stored it";
-            failBatch(queue, batch, new ProduceException(Reason.TIMED_OUT, what, answer.error(), null));
+            failBatch(queue, batch, new ProduceException(Reason.TIMED_OUT, what, response.error(), null));
             return;
         }
         if (batch.recordCount() == 1 || batch.isDone()) {
-            failBatch(queue, batch, refusal(batch, answer));
+            failBatch(queue, batch, refusal(batch, response));
             return;
         }
         List<ProducerBatch> pieces = batch.split(codecs, reader, compression, config.batchBytes());
         LOG.debug("{} is too large for its leader: cut into {}", batch, pieces.size());
-        metrics.split();
+        metrics.recordSplit();
         queue.replace(batch, pieces);
     }
 
-    private void failed(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse answer) {
-        if (!answer.error().isRetriable()) {
-            failBatch(queue, batch, refusal(batch, answer));
+    private void onError(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse response) {
+        if (!response.error().isRetriable()) {
+            failBatch(queue, batch, refusal(batch, response));
             return;
         }
         cluster.refresh(queue.partition().topic());
         // A refusal says nothing about earlier attempts, which another leader may have written.
-        WriteStatus writeStatus = isBeforeAppend(answer.error()) ? batch.statusBeforeAttempt() : WriteStatus.UNCERTAIN;
-        retry(queue, batch, writeStatus, refusal(batch, answer));
+        WriteStatus writeStatus =
+                isBeforeAppend(response.error()) ? batch.statusBeforeAttempt() : WriteStatus.UNCERTAIN;
+        retry(queue, batch, writeStatus, refusal(batch, response));
     }
 
     private void retry(PartitionQueue queue, ProducerBatch batch, WriteStatus writeStatus, ProduceException cause) {
@@ -169,8 +170,8 @@ final class BatchOutcomes {
             return;
         }
         LOG.debug("Repeating {}: {}", batch, cause.getMessage());
-        metrics.retried(batch);
-        batch.failedAttempt(writeStatus, clock.monotonicMs() + backoffMs.applyAsLong(batch.attempts()));
+        metrics.recordRetry(batch);
+        batch.prepareRetry(writeStatus, clock.monotonicMs() + backoffMs.applyAsLong(batch.attempts()));
         queue.putBack(batch);
     }
 
@@ -183,8 +184,8 @@ final class BatchOutcomes {
         return error == ErrorCode.NOT_ENOUGH_REPLICAS || error == ErrorCode.CORRUPT_MESSAGE;
     }
 
-    private static ProduceException refusal(ProducerBatch batch, Cluster.PartitionResponse answer) {
-        String words = answer.message() == null ? answer.error().message() : answer.message();
-        return ProduceException.refused(answer.error(), batch + ": " + answer.error() + ": " + words);
+    private static ProduceException refusal(ProducerBatch batch, Cluster.PartitionResponse response) {
+        String detail = response.message() == null ? response.error().message() : response.message();
+        return ProduceException.refused(response.error(), batch + ": " + response.error() + ": " + detail);
     }
 }

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's calls that wait for a step of a transaction. A step goes on after a timeout: the same call, made
- * again, returns its result, and no other call is possible before. Application's threads, one at a time.
+ * The application's calls that wait for a step of a transaction. A step continues after a timeout: the same call, made
+ * again, returns its result, and no other call is allowed until then. Application's threads, one at a time.
  */
 final class BlockingCalls {
 

@@ -51,7 +51,10 @@ final class ClientTransactionCoordinator implements TransactionCoordinator {
     /** The first version with the member of the group (KIP-447). */
     private static final int MEMBER_FROM = 3;
 
-    /** From this version on, the group's log is added with the offsets, for transactions with their own epoch. */
+    /**
+     * From this version on, TxnOffsetCommit implicitly adds the group's offsets partition, for transactions with their
+     * own epoch.
+     */
     private static final int OFFSETS_JOIN_FROM = 5;
 
     /** From this version on, the answer has the epoch of the next transaction (KIP-890). */
@@ -87,17 +90,17 @@ final class ClientTransactionCoordinator implements TransactionCoordinator {
     }
 
     @Override
-    public void initProducerId(@Nullable Assigned present, Consumer<IdOutcome> done) {
+    public void initProducerId(@Nullable Assigned current, Consumer<IdOutcome> done) {
         InitProducerIdRequest.Builder request = InitProducerIdRequest.builder()
                 .transactionalId(transactionalId)
                 .transactionTimeoutMs(transactionTimeoutMs);
-        if (present != null) {
-            request.producerId(present.producerId()).producerEpoch(present.epoch());
+        if (current != null) {
+            request.producerId(current.producerId()).producerEpoch(current.epoch());
         }
         send(
                 coordinator,
                 request.build(),
-                present == null ? 0 : RENEWS_EPOCH_FROM,
+                current == null ? 0 : RENEWS_EPOCH_FROM,
                 ApiKey.INIT_PRODUCER_ID.highestVersion(),
                 InitProducerIdResponse.class,
                 new Reply<InitProducerIdResponse>() {
@@ -178,17 +181,17 @@ final class ClientTransactionCoordinator implements TransactionCoordinator {
                 .groupInstanceId(group.groupInstanceId())
                 .topics(topics)
                 .build();
-        CoordinatorClient ofGroup = groups.computeIfAbsent(
+        CoordinatorClient groupCoordinator = groups.computeIfAbsent(
                 group.groupId(), name -> new CoordinatorClient(Kind.GROUP, name, client, backoff, requestTimeoutMs));
         int lowest = group.memberId().isEmpty() ? 0 : MEMBER_FROM;
         send(
-                ofGroup,
+                groupCoordinator,
                 request,
                 hasEpochPerTransaction ? OFFSETS_JOIN_FROM : lowest,
                 hasEpochPerTransaction ? OFFSETS_JOIN_FROM : OFFSETS_JOIN_FROM - 1,
                 TxnOffsetCommitResponse.class,
                 reply(
-                        ofGroup,
+                        groupCoordinator,
                         response -> worst(response.topics().stream()
                                 .flatMap(topic -> topic.partitions().stream())
                                 .map(partition -> ErrorCode.of(partition.errorCode()))),

@@ -30,7 +30,7 @@ interface Cluster {
     /** Sets the listener that runs when metadata has arrived. */
     void onMetadata(Runnable listener);
 
-    /** Passes the reason of each failed authentication to {@code listener}. */
+    /** Passes the reason for each failed authentication to {@code listener}. */
     default void onAuthenticationFailure(Consumer<String> listener) {}
 
     /** Sends batches, at most one for each partition, to their leader. */

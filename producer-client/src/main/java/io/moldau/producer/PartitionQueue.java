@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An idempotent producer keeps the order like this: batches are sent in order, at most five from the first one
  * without a response on, because leaders remember five; but until the leader has confirmed the first batch of a
- * numbering, only that one. A batch that has to be retried, and those after it, are sent one at a time. While the
- * numbering is broken, only batches that may be in the log are sent, with the numbers they have; when there are none
- * left, the others get new numbers.
+ * producer epoch, only that one. A batch that has to be retried, and those after it, are sent one at a time. After a
+ * gap in the sequence numbers, only batches that may be in the log are sent, with the numbers they have; when there are
+ * none left, the others get new numbers.
  */
 final class PartitionQueue {
     /** How many of a producer's last batches a leader remembers. */
@@ -131,7 +131,7 @@ final class PartitionQueue {
         if (waiting.isEmpty()) {
             return null;
         }
-        if (sequences.isBroken()) {
+        if (sequences.hasGap()) {
             return inFlight.isEmpty() ? firstUncertain() : null;
         }
         ProducerBatch head = waiting.firstEntry().getValue();
@@ -171,13 +171,14 @@ final class PartitionQueue {
         waiting.remove(batch.firstRecord());
         inFlight.put(batch.firstRecord(), batch);
         if (idempotent && !batch.hasSequence()) {
-            batch.number(codecs, sequences.producerId(), sequences.epoch(), sequences.take(batch.recordCount()));
+            batch.assignSequence(
+                    codecs, sequences.producerId(), sequences.epoch(), sequences.take(batch.recordCount()));
         }
         if (batch.attempts() == 0) {
             lastBatchBytes = batch.uncompressedBytes();
             ratio.observe(lastBatchBytes, batch.bytes(codecs).remaining());
         }
-        batch.sent(batchesSent++);
+        batch.markSent(batchesSent++);
     }
 
     /** Removes a batch permanently. */
@@ -214,7 +215,7 @@ final class PartitionQueue {
         }
         if (!inFlight.isEmpty() || firstUncertain() != null) {
             // Batches that have numbers may still be sent with them.
-            sequences.breakOff();
+            sequences.markGap();
             return true;
         }
         if (!sequences.startOver(id)) {

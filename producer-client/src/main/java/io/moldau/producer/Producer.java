@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A producer with a {@code transactional.id} writes records and offsets of groups in transactions: consumers with
  * {@code isolation.level=read_committed} see all of a transaction or nothing. Between {@link #beginTransaction} and
  * {@link #commitTransaction}, any thread may send. The transaction's methods are for one thread at a time. One that is
- * not done within {@code max.block.ms} fails with {@link Reason#TIMED_OUT} and goes on: call it again for its result.
+ * not done within {@code max.block.ms} fails with {@link Reason#TIMED_OUT} but continues in the background: call it
+ * again for its result.
  *
  * <p>Callbacks of the future run on the producer's own loop and must not block; they may send records, but then send
  * fails instead of waiting for memory.
@@ -134,8 +135,8 @@ public final class Producer<K, V> implements AutoCloseable {
 
     /**
      * Ends the transaction that an earlier producer with the same {@code transactional.id} may have left open, and
-     * fences that producer. {@link #beginTransaction} does the same at first; call this before reading what that
-     * producer may have written.
+     * fences that producer. {@link #beginTransaction} does this implicitly on its first call; call this before reading
+     * what that producer may have written.
      *
      * @throws ProduceException if the coordinator refuses this producer
      */
@@ -182,8 +183,8 @@ public final class Producer<K, V> implements AutoCloseable {
     /**
      * Sends all records of the transaction and commits it.
      *
-     * @throws ProduceException {@link Reason#ABORTED} if a record failed, or the coordinator has given the transaction
-     *     up: abort it then, and repeat it
+     * @throws ProduceException {@link Reason#ABORTED} if a record failed, or the coordinator has aborted the
+     *     transaction: abort it, then retry it
      */
     public void commitTransaction() throws InterruptedException {
         transactionCalls().await("commitTransaction", Transactions::commit);
@@ -212,7 +213,7 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     /**
-     * What this producer has done: the values of Kafka's metrics by the names of MBeans and attributes, such as {@code
+     * The current values of Kafka's producer metrics, by MBean name and attribute, such as {@code
      * kafka.producer:type=producer-metrics,client-id=…} and {@code record-send-total}. Any thread.
      */
     public Map<String, Map<String, Object>> metrics() {
@@ -249,7 +250,7 @@ public final class Producer<K, V> implements AutoCloseable {
             return;
         }
         try {
-            settled().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            finishPendingWork().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException e) {
@@ -265,7 +266,7 @@ public final class Producer<K, V> implements AutoCloseable {
         onClosed.run();
     }
 
-    private CompletableFuture<Void> settled() {
+    private CompletableFuture<Void> finishPendingWork() {
         Transactions transactions = sender.transactions();
         if (transactions == null) {
             return flushed();
@@ -307,7 +308,7 @@ public final class Producer<K, V> implements AutoCloseable {
             queue.wakeNow();
             long sinceNs = clock.nanos();
             boolean acquired = budget.acquire(units, waitMs);
-            sender.metrics().waited(sinceNs, !acquired);
+            sender.metrics().recordBufferWait(sinceNs, !acquired);
             return acquired
                     ? null
                     : ProduceException.of(

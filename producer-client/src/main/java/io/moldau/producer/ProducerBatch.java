@@ -120,17 +120,17 @@ final class ProducerBatch {
 
     /** The encoded batch; the first call compresses it. */
     ByteBuffer bytes(Codecs codecs) {
-        ByteBuffer made = bytes;
-        if (made == null) {
+        ByteBuffer encoded = bytes;
+        if (encoded == null) {
             closed = true;
-            made = builder.build(
+            encoded = builder.build(
                     codecs, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, RecordBatch.NO_SEQUENCE);
             if (transactional) {
-                new RecordBatch().wrap(made, 0).setTransactional(false);
+                new RecordBatch().wrap(encoded, 0).setTransactional(false);
             }
-            bytes = made;
+            bytes = encoded;
         }
-        return made;
+        return encoded;
     }
 
     boolean hasSequence() {
@@ -138,7 +138,7 @@ final class ProducerBatch {
     }
 
     /** Sets the sequence numbers. The batch must not be in flight. */
-    void number(Codecs codecs, long producerId, short epoch, int baseSequence) {
+    void assignSequence(Codecs codecs, long producerId, short epoch, int baseSequence) {
         sequence = baseSequence;
         new RecordBatch().wrap(bytes(codecs), 0).setProducerState(producerId, epoch, baseSequence);
     }
@@ -161,20 +161,20 @@ final class ProducerBatch {
     }
 
     /** @param number how many batches of its partition were sent before */
-    void sent(long number) {
+    void markSent(long number) {
         attempts++;
         sendNumber = number;
         statusBeforeAttempt = writeStatus;
         writeStatus = WriteStatus.UNCERTAIN;
     }
 
-    /** The fate before the last attempt: it still holds if that attempt wrote nothing. */
+    /** The write status before the last attempt: it still holds if that attempt wrote nothing. */
     WriteStatus statusBeforeAttempt() {
         return statusBeforeAttempt;
     }
 
     /** Records a failed attempt before a retry. */
-    void failedAttempt(WriteStatus status, long retryAtMs) {
+    void prepareRetry(WriteStatus status, long retryAtMs) {
         this.writeStatus = status;
         this.retryAtMs = retryAtMs;
     }
@@ -232,7 +232,8 @@ final class ProducerBatch {
                     partition, firstRecord + taken, createdAtMs, part, budget, transactional, waiting);
             piece.closed = true;
             if (hasSequence()) {
-                piece.number(codecs, whole.producerId(), whole.producerEpoch(), Sequences.plus(sequence, taken));
+                piece.assignSequence(
+                        codecs, whole.producerId(), whole.producerEpoch(), Sequences.plus(sequence, taken));
             }
             pieces.add(piece);
             taken += part.recordCount();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a producer counts, under the names of Kafka's producer. Counted on its loop, where not said otherwise. */
+/** The producer's metrics, under Kafka's names. Its loop updates them, unless a method says otherwise. */
 final class ProducerMetrics {
 
     /** Ratios are counted in thousandths. */
@@ -77,18 +77,18 @@ final class ProducerMetrics {
     }
 
     /** A request with {@code records} records in all its batches is sent. */
-    void requested(int records) {
+    void recordRequest(int records) {
         inFlight.incrementAndGet();
         recordsPerRequest.record(records);
     }
 
     /** The outcome of a request is known. */
-    void settled() {
+    void recordRequestEnd() {
         inFlight.decrementAndGet();
     }
 
     /** A batch is sent, perhaps again. */
-    void sent(ProducerBatch batch, int bytes) {
+    void recordBatch(ProducerBatch batch, int bytes) {
         Topic topic = of(batch.partition().topic());
         topic.counts.add(Count.SENT_RECORDS, batch.recordCount());
         topic.counts.add(Count.SENT_BYTES, bytes);
@@ -100,15 +100,15 @@ final class ProducerMetrics {
         queueMs.record(clock.monotonicMs() - batch.createdAtMs());
     }
 
-    void retried(ProducerBatch batch) {
+    void recordRetry(ProducerBatch batch) {
         of(batch.partition().topic()).counts.add(Count.RETRIED_RECORDS, batch.recordCount());
     }
 
-    void failed(ProducerBatch batch) {
+    void recordError(ProducerBatch batch) {
         of(batch.partition().topic()).counts.add(Count.FAILED_RECORDS, batch.recordCount());
     }
 
-    void split() {
+    void recordSplit() {
         splits.increment();
     }
 
@@ -117,12 +117,12 @@ final class ProducerMetrics {
     }
 
     /** A thread has waited for memory since {@code sinceNs}; on that thread. */
-    void waited(long sinceNs, boolean inVain) {
+    void recordBufferWait(long sinceNs, boolean timedOut) {
         waitedNs.add(clock.nanos() - sinceNs);
-        exhausted.add(inVain ? 1 : 0);
+        exhausted.add(timedOut ? 1 : 0);
     }
 
-    /** The current values, by the names of MBeans and attributes. Any thread. */
+    /** The current values, by MBean name and attribute. Any thread. */
     Map<String, Map<String, Object>> values() {
         return metrics.values();
     }

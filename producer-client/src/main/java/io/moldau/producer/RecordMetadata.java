@@ -9,6 +9,6 @@ import io.moldau.protocol.api.TopicPartition;
  * @param timestampMs the timestamp it has in the log
  */
 public record RecordMetadata(TopicPartition partition, long offset, long timestampMs) {
-    /** With acks=0 there is no response, and of an old duplicate the leader no longer knows the offset. */
+    /** The offset with acks=0, and for a duplicate so old that the leader no longer knows its offset. */
     public static final long UNKNOWN_OFFSET = -1;
 }

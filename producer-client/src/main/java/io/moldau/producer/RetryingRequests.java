@@ -26,25 +26,25 @@ final class RetryingRequests {
      * Sends a request.
      *
      * @param request sends it once, and passes the error or NONE on
-     * @param wanted whether it is to be repeated after a failure
+     * @param shouldRetry whether it is to be repeated after a failure
      * @param done receives NONE, or the last error
      */
-    void send(Consumer<Consumer<ErrorCode>> request, BooleanSupplier wanted, Consumer<ErrorCode> done) {
-        send(request, wanted, done, 1);
+    void send(Consumer<Consumer<ErrorCode>> request, BooleanSupplier shouldRetry, Consumer<ErrorCode> done) {
+        send(request, shouldRetry, done, 1);
     }
 
     private void send(
-            Consumer<Consumer<ErrorCode>> request, BooleanSupplier wanted, Consumer<ErrorCode> done, int attempt) {
+            Consumer<Consumer<ErrorCode>> request, BooleanSupplier shouldRetry, Consumer<ErrorCode> done, int attempt) {
         request.accept(error -> {
-            if (!error.isRetriable() || !mayRepeat(wanted)) {
+            if (!error.isRetriable() || !mayRetry(shouldRetry)) {
                 done.accept(error);
                 return;
             }
             long pauseMs =
                     error == ErrorCode.CONCURRENT_TRANSACTIONS ? MARKERS_PAUSE_MS : backoffMs.applyAsLong(attempt);
             loop.schedule(pauseMs, () -> {
-                if (mayRepeat(wanted)) {
-                    send(request, wanted, done, attempt + 1);
+                if (mayRetry(shouldRetry)) {
+                    send(request, shouldRetry, done, attempt + 1);
                 } else {
                     done.accept(error);
                 }
@@ -52,8 +52,8 @@ final class RetryingRequests {
         });
     }
 
-    private boolean mayRepeat(BooleanSupplier wanted) {
-        return !closed && wanted.getAsBoolean();
+    private boolean mayRetry(BooleanSupplier shouldRetry) {
+        return !closed && shouldRetry.getAsBoolean();
     }
 
     /** Repeats nothing from now on. */

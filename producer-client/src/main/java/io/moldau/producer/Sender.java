@@ -120,7 +120,7 @@ final class Sender implements Transactions.Records {
         }
     }
 
-    /** What this producer counts. Any thread reads. */
+    /** The producer's metrics. Any thread reads. */
     ProducerMetrics metrics() {
         return metrics;
     }
@@ -141,7 +141,10 @@ final class Sender implements Transactions.Records {
         }
     }
 
-    /** Records that wait for metadata fail at once; batches keep their time, as a broker may have them already. */
+    /**
+     * Records that wait for metadata fail at once; batches wait for their delivery timeout, as a broker may have them
+     * already.
+     */
     private void onAuthenticationFailure(String reason) {
         if (!ended) {
             accumulator.failUnplaced(ProduceException.refused(ErrorCode.SASL_AUTHENTICATION_FAILED, reason));
@@ -216,7 +219,7 @@ final class Sender implements Transactions.Records {
                 if (request.hasRoom(batch.bytes(codecs), config.maxRequestBytes())) {
                     queue.markInFlight(batch, codecs);
                     request.add(queue, batch, batch.bytes(codecs));
-                    accumulator.served(queue);
+                    accumulator.moveToBack(queue);
                 }
             }
         }
@@ -253,12 +256,12 @@ final class Sender implements Transactions.Records {
     private void send(LeaderRequest request) {
         requestsInFlight.merge(request.leader(), 1, Integer::sum);
         for (LeaderRequest.Sent sent : request.sent()) {
-            metrics.sent(sent.batch(), sent.batch().bytes(codecs).remaining());
+            metrics.recordBatch(sent.batch(), sent.batch().bytes(codecs).remaining());
         }
-        metrics.requested(request.recordCount());
+        metrics.recordRequest(request.recordCount());
         cluster.produce(request.leader(), request.parts(), outcome -> {
             requestsInFlight.merge(request.leader(), -1, Integer::sum);
-            metrics.settled();
+            metrics.recordRequestEnd();
             if (!ended) {
                 onOutcome(request, outcome);
                 run();
@@ -274,14 +277,14 @@ final class Sender implements Transactions.Records {
         for (LeaderRequest.Sent sent : request.sent()) {
             PartitionResponse answer = answers.get(sent.queue().partition());
             if (answer != null) {
-                outcomes.answered(sent.queue(), sent.batch(), answer);
+                outcomes.onResponse(sent.queue(), sent.batch(), answer);
             } else if (outcome instanceof Cluster.SentWithoutAcks) {
-                outcomes.sentWithoutAcks(sent.queue(), sent.batch());
+                outcomes.onSentWithoutAcks(sent.queue(), sent.batch());
             } else if (outcome instanceof Cluster.Unsendable unsendable) {
                 outcomes.failBatch(sent.queue(), sent.batch(), ProduceException.of(Reason.REFUSED, unsendable.why()));
             } else {
                 String why = outcome instanceof Cluster.Lost lost ? lost.why() : "the response leaves it out";
-                outcomes.lost(sent.queue(), sent.batch(), why);
+                outcomes.onDisconnect(sent.queue(), sent.batch(), why);
             }
         }
     }
@@ -295,7 +298,7 @@ final class Sender implements Transactions.Records {
             for (ProducerBatch batch : queue.inFlight()) {
                 // The batch keeps its place until the response arrives, which decides on the next sequence numbers.
                 if (deadlineMs(batch) <= nowMs && !batch.isDone()) {
-                    metrics.failed(batch);
+                    metrics.recordError(batch);
                     batch.fail(timedOut(batch));
                 }
             }

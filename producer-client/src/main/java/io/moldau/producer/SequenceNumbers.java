@@ -15,7 +15,7 @@ final class SequenceNumbers {
     private long producerId = RecordBatch.NO_PRODUCER_ID;
     private short epoch = RecordBatch.NO_PRODUCER_EPOCH;
     private int next;
-    private boolean broken;
+    private boolean gap;
     private boolean confirmed;
 
     long producerId() {
@@ -34,13 +34,13 @@ final class SequenceNumbers {
     }
 
     /** Whether new batches have to wait for {@link #startOver}. */
-    boolean isBroken() {
-        return broken;
+    boolean hasGap() {
+        return gap;
     }
 
     /** Notes that there will be a gap, or that the leader expects another number. */
-    void breakOff() {
-        broken = true;
+    void markGap() {
+        gap = true;
     }
 
     /** Notes that the leader has accepted a batch, and will detect a gap after it. */
@@ -48,14 +48,14 @@ final class SequenceNumbers {
         confirmed = true;
     }
 
-    /** Whether the leader knows this numbering. A leader that does not accepts any first number. */
+    /** Whether the leader has accepted a batch of this epoch. Until then it accepts any sequence number. */
     boolean isConfirmed() {
         return confirmed;
     }
 
     /** Whether new batches can be numbered under this id. */
     boolean isUsable(Cluster.Assigned id) {
-        return !broken && producerId == id.producerId() && epoch >= id.epoch();
+        return !gap && producerId == id.producerId() && epoch >= id.epoch();
     }
 
     /**
@@ -71,7 +71,7 @@ final class SequenceNumbers {
         epoch = sameId ? (short) Math.max(epoch + 1, id.epoch()) : id.epoch();
         producerId = id.producerId();
         next = 0;
-        broken = false;
+        gap = false;
         confirmed = false;
         return true;
     }

@@ -19,10 +19,10 @@ interface TransactionCoordinator {
     /**
      * Requests an epoch that is newer than that of every other producer with this transactional id.
      *
-     * @param present the id and epoch that this producer has, which only it may renew (KIP-360); null at first: then
-     *     the coordinator aborts the open transaction of the producer before
+     * @param current the id and epoch that this producer has, which only it may renew (KIP-360); null on the first
+     *     call: then the coordinator aborts the open transaction of the previous producer
      */
-    void initProducerId(@Nullable Assigned present, Consumer<Cluster.IdOutcome> done);
+    void initProducerId(@Nullable Assigned current, Consumer<Cluster.IdOutcome> done);
 
     /**
      * Chooses the protocol of the next transaction: brokers may have joined or left.
@@ -45,8 +45,8 @@ interface TransactionCoordinator {
     /**
      * Commits or aborts the transaction.
      *
-     * @param done receives the id and epoch to go on with when the decision is in the coordinator's log: those that the
-     *     producer has, unless the end of a transaction raises the epoch (KIP-890)
+     * @param done receives the next id and epoch once the coordinator has logged the decision; they are unchanged
+     *     unless the end of a transaction raises the epoch (KIP-890)
      */
     void end(Assigned id, boolean commit, Consumer<Cluster.IdOutcome> done);
 }

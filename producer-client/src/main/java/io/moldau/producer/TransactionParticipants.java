@@ -13,19 +13,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What takes part in the open transaction of a producer: partitions, and groups whose offsets it commits. On the
+ * The participants of a producer's open transaction: partitions, and groups whose offsets it commits. On the
  * producer's loop.
  *
  * <p>Where every broker supports KIP-890, they join the transaction with the first records and offsets. Otherwise the
- * coordinator has to know of them before.
+ * coordinator has to add them first.
  */
 final class TransactionParticipants {
 
     private final TransactionCoordinator coordinator;
     private final RetryingRequests requests;
     private final BooleanSupplier isActive;
-    private final Consumer<ProduceException> refused;
-    private final Runnable answered;
+    private final Consumer<ProduceException> onError;
+    private final Runnable onResponse;
 
     private final Set<TopicPartition> partitions = new HashSet<>();
     private final Set<String> groups = new HashSet<>();
@@ -34,7 +34,7 @@ final class TransactionParticipants {
     private final Set<TopicPartition> newPartitions = new LinkedHashSet<>();
 
     /** Whether partitions and groups join without being added before. */
-    private boolean joining;
+    private boolean addsImplicitly;
 
     private boolean announced; // to the coordinator, whose response may be lost
 
@@ -46,20 +46,20 @@ final class TransactionParticipants {
 
     /**
      * @param isActive whether the transaction can still be committed
-     * @param refused receives the error when the coordinator refuses a partition, a group or offsets
-     * @param answered runs after each answer
+     * @param onError receives the error when the coordinator refuses a partition, a group or offsets
+     * @param onResponse runs after each answer
      */
     TransactionParticipants(
             TransactionCoordinator coordinator,
             RetryingRequests requests,
             BooleanSupplier isActive,
-            Consumer<ProduceException> refused,
-            Runnable answered) {
+            Consumer<ProduceException> onError,
+            Runnable onResponse) {
         this.coordinator = coordinator;
         this.requests = requests;
         this.isActive = isActive;
-        this.refused = refused;
-        this.answered = answered;
+        this.onError = onError;
+        this.onResponse = onResponse;
     }
 
     /** Begins an empty transaction. */
@@ -69,7 +69,7 @@ final class TransactionParticipants {
         newPartitions.clear();
         groups.clear();
         announced = false;
-        joining = coordinator.begin();
+        addsImplicitly = coordinator.begin();
     }
 
     boolean isEmpty() {
@@ -86,9 +86,9 @@ final class TransactionParticipants {
         return additions == 0;
     }
 
-    /** Whether records may be sent to a partition; otherwise it is added, and {@code answered} runs after that. */
+    /** Whether records may be sent to a partition; otherwise it is added, and {@code onResponse} runs after that. */
     boolean admit(Assigned id, TopicPartition partition) {
-        if (joining) {
+        if (addsImplicitly) {
             partitions.add(partition);
             announced = true;
         } else if (!partitions.contains(partition)) {
@@ -113,7 +113,7 @@ final class TransactionParticipants {
     /** Commits offsets of a group with the transaction. */
     CompletableFuture<Void> sendOffsets(Assigned id, ConsumerGroupMetadata group, Map<TopicPartition, Long> offsets) {
         String name = group.groupId();
-        if (joining) {
+        if (addsImplicitly) {
             groups.add(name);
         }
         CompletableFuture<Void> known = groups.contains(name)
@@ -123,22 +123,22 @@ final class TransactionParticipants {
     }
 
     /** Adds something to the transaction; a refusal ends it. */
-    private CompletableFuture<Void> add(Consumer<Consumer<ErrorCode>> request, Runnable added) {
+    private CompletableFuture<Void> add(Consumer<Consumer<ErrorCode>> request, Runnable onAdded) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        long mine = number;
+        long transaction = number;
         additions++;
         announced = true;
-        requests.send(request, () -> isActive.getAsBoolean() && number == mine, error -> {
+        requests.send(request, () -> isActive.getAsBoolean() && number == transaction, error -> {
             additions--;
             if (error == ErrorCode.NONE) {
-                added.run();
+                onAdded.run();
                 result.complete(null);
             } else {
                 ProduceException refusal = ProduceException.refused("the transaction cannot go on", error);
-                refused.accept(refusal);
+                onError.accept(refusal);
                 result.completeExceptionally(refusal);
             }
-            answered.run();
+            onResponse.run();
         });
         return result;
     }

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * The transactions of a producer, one after the other (KIP-98); on the producer's loop.
  *
  * <p>A record that fails leaves a gap, so its transaction can only be aborted. After an abort the producer has a new
- * epoch: partitions then accept sequence numbers from 0, and no late request of the aborted transaction. Where every
- * broker supports KIP-890, it has one after a commit as well.
+ * epoch: partitions then accept sequence numbers from 0, and reject late requests of the aborted transaction. Where
+ * every broker supports KIP-890, a commit bumps the epoch as well.
  */
 final class Transactions {
 
@@ -37,7 +37,7 @@ final class Transactions {
         FENCED
     }
 
-    /** What transactions need of the records that are in flight. */
+    /** The operations of the {@link Sender} that transactions need. */
     interface Records {
 
         /** Sends everything without lingering; completes when every record has completed or failed. */
@@ -64,7 +64,7 @@ final class Transactions {
     /** Why the open transaction can only be aborted. */
     private @Nullable ProduceException failure;
 
-    /** The current change between two phases. */
+    /** The phase transition in progress. */
     private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
     /** Runs when nothing of the transaction is in flight any more. */
@@ -177,7 +177,7 @@ final class Transactions {
         } else if (participants.isEmpty()) {
             finish(committed);
         } else {
-            continueAs(done -> coordinator.end(id(), true, done), error -> {
+            requestNextEpoch(done -> coordinator.end(id(), true, done), error -> {
                 if (error == ErrorCode.NONE) {
                     finish(committed);
                 } else {
@@ -219,7 +219,7 @@ final class Transactions {
                 finish(aborted);
             } else {
                 Assigned before = id();
-                continueAs(done -> coordinator.end(before, false, done), error -> {
+                requestNextEpoch(done -> coordinator.end(before, false, done), error -> {
                     // An error means that the coordinator has ended the transaction: the response to InitProducerId has
                     // the reason.
                     if (before.equals(id)) {
@@ -245,7 +245,7 @@ final class Transactions {
 
     private void renewId(CompletableFuture<Void> done) {
         Assigned before = id;
-        continueAs(result -> coordinator.initProducerId(before, result), error -> {
+        requestNextEpoch(result -> coordinator.initProducerId(before, result), error -> {
             if (error == ErrorCode.NONE) {
                 LOG.info("Transactions as producer id {} epoch {}", id().producerId(), id().epoch());
                 finish(done);
@@ -259,7 +259,7 @@ final class Transactions {
     }
 
     /** Sends a request that returns the producer's next id and epoch. */
-    private void continueAs(Consumer<Consumer<Cluster.IdOutcome>> request, Consumer<ErrorCode> done) {
+    private void requestNextEpoch(Consumer<Consumer<Cluster.IdOutcome>> request, Consumer<ErrorCode> done) {
         requests.send(
                 result -> request.accept(outcome -> {
                     if (outcome instanceof Assigned assigned) {
@@ -288,11 +288,11 @@ final class Transactions {
     }
 
     private Assigned id() {
-        Assigned present = id;
-        if (present == null) {
+        Assigned current = id;
+        if (current == null) {
             throw new IllegalStateException("no producer id yet");
         }
-        return present;
+        return current;
     }
 
     private static <T> CompletableFuture<T> failed(RuntimeException cause) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A rule for spreading partitions over the members of a group. Without state, so for any thread. */
+/** A rule for spreading partitions over the members of a group. Stateless and thread-safe. */
 public interface Assignor {
 
     /** The name on which the members of a group agree. */
@@ -29,7 +29,7 @@ public interface Assignor {
     /**
      * Assigns the partitions of all subscribed topics.
      *
-     * @param partitionCounts the number of partitions of each topic; without the topics that do not exist
+     * @param partitionCounts the number of partitions of each topic; omits the topics that do not exist
      * @return the partitions of each member, including members without any
      */
     Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members);

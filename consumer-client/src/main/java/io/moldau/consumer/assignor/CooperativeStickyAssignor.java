@@ -37,12 +37,12 @@ final class CooperativeStickyAssignor implements Assignor {
     @Override
     public Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members) {
         Map<String, List<TopicPartition>> assignment =
-                StickyAssignment.of(partitionCounts, members, CooperativeStickyAssignor::held);
+                StickyAssignment.of(partitionCounts, members, CooperativeStickyAssignor::ownedPartitions);
         withholdMoved(assignment, members);
         return assignment;
     }
 
-    private static OwnedPartitions held(Member member) {
+    private static OwnedPartitions ownedPartitions(Member member) {
         OwnedPartitions owned = member.subscription().owned();
         ByteBuffer userData = member.subscription().userData();
         if (owned.generation() != OwnedPartitions.NO_GENERATION || userData == null) {
@@ -72,9 +72,9 @@ final class CooperativeStickyAssignor implements Assignor {
             for (TopicPartition owned : member.subscription().owned().partitions()) {
                 String newOwner = newOwners.get(owned);
                 if (newOwner != null) {
-                    List<TopicPartition> given = assignment.get(newOwner);
-                    if (given != null) {
-                        given.remove(owned);
+                    List<TopicPartition> newPartitions = assignment.get(newOwner);
+                    if (newPartitions != null) {
+                        newPartitions.remove(owned);
                     }
                 }
             }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Members with their partitions, all by number, and the moves that balance them.
+ * Balances partitions across members. Members and topics are identified by index.
  *
- * <p>An assignment is balanced when no chain of moves improves it: a chain moves a partition from a member with at
- * least two more than the last member to a reader of that topic, from that reader a partition of another topic to the
- * next reader, and so on to the last member (Harvey, Ladner, Lovász and Tamir: Semi-matchings for bipartite graphs and
- * load balancing, 2006). So the search takes the shortest chain, and repeats that until there is none.
+ * <p>An assignment is balanced when no chain of moves improves it. In a chain, each member passes one partition to the
+ * next, which subscribes to its topic; the first member has at least two partitions more than the last (Harvey, Ladner,
+ * Lovász and Tamir: Semi-matchings for bipartite graphs and load balancing, 2006). So the search takes the shortest
+ * chain, and repeats that until there is none.
  */
 final class PartitionBalancer {
 
@@ -29,14 +29,14 @@ final class PartitionBalancer {
     private final int[] sizes;
 
     /** By member: its partitions, by topic; without empty sets. */
-    private final List<Map<Integer, BitSet>> held;
+    private final List<Map<Integer, BitSet>> partitionsByMember;
 
     PartitionBalancer(int members, int[] partitionCounts, int[][] readers) {
         this.readers = readers;
         this.owners = Arrays.stream(partitionCounts).mapToObj(int[]::new).toArray(int[][]::new);
         this.previousOwners = perPartition(NO_MEMBER);
         this.sizes = new int[members];
-        this.held = IntStream.range(0, members)
+        this.partitionsByMember = IntStream.range(0, members)
                 .mapToObj(member -> (Map<Integer, BitSet>) new TreeMap<Integer, BitSet>())
                 .toList();
         for (int[] topic : owners) {
@@ -124,14 +124,14 @@ final class PartitionBalancer {
                     .mapToInt(Integer::intValue)
                     .toArray();
             for (int member : fullestFirst) {
-                while (relieve(member, movedOnly)) {
+                while (shedPartition(member, movedOnly)) {
                     moved = true;
                 }
             }
         }
     }
 
-    private boolean relieve(int member, boolean movedOnly) {
+    private boolean shedPartition(int member, boolean movedOnly) {
         int least = Arrays.stream(sizes).min().orElse(0);
         if (sizes[member] - least < 2) {
             return false;
@@ -166,7 +166,7 @@ final class PartitionBalancer {
     }
 
     private void exchange(int topic, int partition, int previous, int owner) {
-        for (Map.Entry<Integer, BitSet> entry : held.get(previous).entrySet()) {
+        for (Map.Entry<Integer, BitSet> entry : partitionsByMember.get(previous).entrySet()) {
             int other = entry.getKey();
             if (!reads(owner, other)) {
                 continue;
@@ -190,17 +190,17 @@ final class PartitionBalancer {
     private void give(int topic, int partition, int member) {
         int before = owners[topic][partition];
         if (before != NO_MEMBER) {
-            BitSet left = held.get(before).get(topic);
+            BitSet left = partitionsByMember.get(before).get(topic);
             if (left != null) {
                 left.clear(partition);
                 if (left.isEmpty()) {
-                    held.get(before).remove(topic);
+                    partitionsByMember.get(before).remove(topic);
                 }
             }
             sizes[before]--;
         }
         owners[topic][partition] = member;
-        held.get(member).computeIfAbsent(topic, t -> new BitSet()).set(partition);
+        partitionsByMember.get(member).computeIfAbsent(topic, t -> new BitSet()).set(partition);
         sizes[member]++;
     }
 
@@ -243,7 +243,7 @@ final class PartitionBalancer {
          * partition that is not with its previous owner.
          */
         private IntStream takers(int giver) {
-            List<Integer> offered = held.get(giver).entrySet().stream()
+            List<Integer> offered = partitionsByMember.get(giver).entrySet().stream()
                     .filter(entry -> !topicsSeen[entry.getKey()])
                     .filter(entry -> !movedOnly || hasMoved(giver, entry.getKey(), entry.getValue()))
                     .sorted(Comparator.comparing(entry -> !hasMoved(giver, entry.getKey(), entry.getValue())))
@@ -276,7 +276,7 @@ final class PartitionBalancer {
 
         /** A partition that returns to its previous owner, else one that does not leave it, else any. */
         private int choose(int topic, int giver, int taker) {
-            BitSet choice = held.get(giver).getOrDefault(topic, new BitSet());
+            BitSet choice = partitionsByMember.get(giver).getOrDefault(topic, new BitSet());
             return choice.stream()
                     .boxed()
                     .min(Comparator.comparingInt(partition -> previousOwners[topic][partition] == taker

@@ -17,7 +17,7 @@ final class RangeAssignor implements Assignor {
 
     @Override
     public Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members) {
-        Map<String, List<TopicPartition>> assignment = Topics.nothingFor(members);
+        Map<String, List<TopicPartition>> assignment = Topics.emptyAssignment(members);
         List<Member> sorted = members.stream().sorted().toList();
         for (String topic : Topics.subscribed(partitionCounts, members)) {
             List<Member> readers =

@@ -14,7 +14,7 @@ final class RoundRobinAssignor implements Assignor {
 
     @Override
     public Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members) {
-        Map<String, List<TopicPartition>> assignment = Topics.nothingFor(members);
+        Map<String, List<TopicPartition>> assignment = Topics.emptyAssignment(members);
         List<Member> circle = members.stream()
                 .filter(member -> !member.subscription().topics().isEmpty())
                 .sorted()

@@ -40,36 +40,38 @@ final class StickyAssignment {
     }
 
     /**
-     * Assigns.
+     * Computes the partitions of each member.
      *
-     * @param held the previous partitions of each member; if two members claim the same partition, the later generation
-     *     counts, and neither if the generations are equal
+     * @param ownedPartitions the previous partitions of each member; if two members claim the same partition, the later
+     *     generation counts, and neither if the generations are equal
      */
     static Map<String, List<TopicPartition>> of(
-            Map<String, Integer> partitionCounts, List<Member> members, Function<Member, OwnedPartitions> held) {
+            Map<String, Integer> partitionCounts,
+            List<Member> members,
+            Function<Member, OwnedPartitions> ownedPartitions) {
         StickyAssignment assignment = new StickyAssignment(partitionCounts, members);
-        assignment.keep(held);
+        assignment.keep(ownedPartitions);
         assignment.balancer.fill();
         assignment.balancer.balance();
         assignment.balancer.returnMoved();
         return assignment.result();
     }
 
-    private void keep(Function<Member, OwnedPartitions> held) {
+    private void keep(Function<Member, OwnedPartitions> ownedPartitions) {
         Map<String, Integer> numbers = new HashMap<>();
         topics.forEach(topic -> numbers.put(topic, numbers.size()));
-        int[][] since = balancer.perPartition(OwnedPartitions.NO_GENERATION - 1);
+        int[][] generations = balancer.perPartition(OwnedPartitions.NO_GENERATION - 1);
         for (int i = 0; i < members.size(); i++) {
-            OwnedPartitions claim = held.apply(members.get(i));
+            OwnedPartitions claim = ownedPartitions.apply(members.get(i));
             for (TopicPartition partition : claim.partitions()) {
                 int topic = numbers.getOrDefault(partition.topic(), -1);
                 int number = partition.partition();
                 if (topic >= 0
                         && number >= 0
-                        && number < since[topic].length
-                        && claim.generation() >= since[topic][number]) {
-                    boolean contested = claim.generation() == since[topic][number];
-                    since[topic][number] = claim.generation();
+                        && number < generations[topic].length
+                        && claim.generation() >= generations[topic][number]) {
+                    boolean contested = claim.generation() == generations[topic][number];
+                    generations[topic][number] = claim.generation();
                     balancer.claim(topic, number, contested ? PartitionBalancer.NO_MEMBER : i);
                 }
             }
@@ -78,7 +80,7 @@ final class StickyAssignment {
     }
 
     private Map<String, List<TopicPartition>> result() {
-        Map<String, List<TopicPartition>> result = Topics.nothingFor(members);
+        Map<String, List<TopicPartition>> result = Topics.emptyAssignment(members);
         for (int topic = 0; topic < topics.size(); topic++) {
             for (int partition = 0; partition < balancer.partitions(topic); partition++) {
                 int owner = balancer.owner(topic, partition);

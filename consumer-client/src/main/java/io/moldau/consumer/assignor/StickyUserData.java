@@ -25,8 +25,8 @@ final class StickyUserData {
 
     private StickyUserData() {}
 
-    static ByteBuffer write(OwnedPartitions held) {
-        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(held.partitions(), TopicPartition::partition);
+    static ByteBuffer write(OwnedPartitions owned) {
+        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(owned.partitions(), TopicPartition::partition);
         ByteBuf out = Unpooled.buffer();
         out.writeInt(byTopic.size());
         byTopic.forEach((topic, partitions) -> {
@@ -34,7 +34,7 @@ final class StickyUserData {
             out.writeShort(name.length).writeBytes(name).writeInt(partitions.size());
             partitions.forEach(out::writeInt);
         });
-        out.writeInt(held.generation());
+        out.writeInt(owned.generation());
         return out.nioBuffer();
     }
 

@@ -26,7 +26,7 @@ final class Topics {
         return partitionCounts.getOrDefault(topic, 0);
     }
 
-    static Map<String, List<TopicPartition>> nothingFor(List<Member> members) {
+    static Map<String, List<TopicPartition>> emptyAssignment(List<Member> members) {
         Map<String, List<TopicPartition>> nothing = new HashMap<>();
         members.forEach(member -> nothing.put(member.id(), new ArrayList<>()));
         return nothing;

@@ -1,8 +1,9 @@
 package io.moldau.consumer.fetch;
 
 /**
- * How far the log of one partition reaches, by its leader's last answer. The loop writes, any thread reads. A reader
- * may see the two offsets of different answers; what it computes from them is only the lag of a moment.
+ * The log start offset, high watermark and last stable offset from a partition's last fetch response. The loop writes,
+ * any thread reads. A reader may see offsets from different responses, which only makes the reported lag briefly
+ * inexact.
  */
 public final class EndOffsets {
 

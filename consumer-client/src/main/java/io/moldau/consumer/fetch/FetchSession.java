@@ -26,7 +26,7 @@ final class FetchSession {
      *
      * @param leaderEpoch of the leader, as this consumer knows it, or −1
      * @param lastEpoch of the record before the offset, or −1: the leader reports a log that diverges from there
-     * @param generation not sent
+     * @param generation identifies the last seek; not sent to the broker
      */
     record PartitionRequest(Uuid topicId, long offset, int leaderEpoch, int lastEpoch, int generation) {
 

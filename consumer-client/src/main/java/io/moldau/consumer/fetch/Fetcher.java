@@ -51,7 +51,7 @@ public final class Fetcher {
     private boolean fetchPending;
     private boolean closed;
 
-    /** @param events receives, on the loop, what the user's thread has to know */
+    /** @param events receives, on the loop, the events for the user's thread */
     public Fetcher(
             ConsumerConfig config,
             ClusterClient client,
@@ -85,7 +85,7 @@ public final class Fetcher {
      * Continues with partitions that were started as {@link StartPosition.Committed}, each where the group has
      * committed.
      *
-     * @param generations by partition; one that was sought or removed since is left alone
+     * @param generations by partition; a later seek or removal takes precedence
      */
     public void startCommitted(ConsumerGroup group, Map<TopicPartition, Integer> generations) {
         group.committed(
@@ -174,7 +174,7 @@ public final class Fetcher {
         fetchSoon();
     }
 
-    /** Once per turn of the loop, however much happened in it. */
+    /** Schedules a fetch, at most one per loop iteration. */
     private void fetchSoon() {
         if (!fetchPending && !closed) {
             fetchPending = true;
@@ -270,7 +270,7 @@ public final class Fetcher {
         fetchSoon();
     }
 
-    /** The partition, unless it was sought or removed since the request. */
+    /** The partition, unless a seek or a removal followed the request. */
     private @Nullable PartitionFetch expecting(TopicPartition name, PartitionRequest request) {
         PartitionFetch partition = partitions.get(name);
         return partition != null && partition.expects(request.generation(), request.offset()) ? partition : null;

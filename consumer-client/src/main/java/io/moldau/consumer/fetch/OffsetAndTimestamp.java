@@ -1,7 +1,7 @@
 package io.moldau.consumer.fetch;
 
 /**
- * The offset that a partition has at a time.
+ * The result of looking up an offset by timestamp.
  *
  * @param offset of the first record with the requested timestamp or a later one
  * @param timestampMs of that record

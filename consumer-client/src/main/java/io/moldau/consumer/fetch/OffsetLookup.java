@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the offsets that partitions have at a time. Repeats requests, with fresh metadata, until every partition has
- * an offset or an error that repeating cannot change. On the loop only; {@link #cancel} ends it without a result.
+ * Looks up the offsets of partitions by timestamp. Repeats requests, with fresh metadata, until every partition has
+ * an offset or a non-retriable error. On the loop only; {@link #cancel} ends it without a result.
  */
 public final class OffsetLookup {
 
@@ -39,11 +39,11 @@ public final class OffsetLookup {
         /** {@code found.offset()} is −1 if no record has the timestamp or a later one. */
         void onFound(TopicPartition partition, OffsetAndTimestamp found);
 
-        /** Repeating the request would not help. */
+        /** Retrying the request would not help. */
         void onRefused(TopicPartition partition, ErrorCode error);
     }
 
-    /** The first version whose responses hold one offset; before, a list. */
+    /** The first version whose responses hold one offset; version 0 returns a list. */
     private static final int MIN_VERSION = 1;
 
     private static final int CONSUMER = -1;
@@ -54,7 +54,7 @@ public final class OffsetLookup {
     private final Listener listener;
 
     /** Partitions without a result, with their timestamps. */
-    private final Map<TopicPartition, Long> open;
+    private final Map<TopicPartition, Long> pending;
 
     private int attempts;
     private Loop.@Nullable Timer retry;
@@ -70,7 +70,7 @@ public final class OffsetLookup {
         this.client = client;
         this.backoff = backoff;
         this.listener = listener;
-        this.open = new LinkedHashMap<>(timestamps);
+        this.pending = new LinkedHashMap<>(timestamps);
     }
 
     /**
@@ -104,13 +104,13 @@ public final class OffsetLookup {
     }
 
     void start() {
-        client.addTopics(topicsOf(open.keySet()));
+        client.addTopics(topicsOf(pending.keySet()));
         request();
     }
 
     void cancel() {
         cancelled = true;
-        open.clear();
+        pending.clear();
         if (retry != null) {
             retry.cancel();
         }
@@ -123,7 +123,7 @@ public final class OffsetLookup {
     private void request() {
         retry = null;
         Map<Integer, Map<TopicPartition, Long>> byLeader = new HashMap<>();
-        for (Map.Entry<TopicPartition, Long> entry : Map.copyOf(open).entrySet()) {
+        for (Map.Entry<TopicPartition, Long> entry : Map.copyOf(pending).entrySet()) {
             TopicPartition partition = entry.getKey();
             ClusterMetadata.Broker leader = client.metadata().leader(partition);
             ErrorCode refusal = refusal(client.metadata().topic(partition.topic()));
@@ -139,7 +139,7 @@ public final class OffsetLookup {
         byLeader.forEach(this::request);
     }
 
-    /** The topic's error, if waiting cannot change it. */
+    /** The topic's error, if it is not retriable. */
     static @Nullable ErrorCode refusal(ClusterMetadata.@Nullable Topic topic) {
         return topic == null || topic.error() == ErrorCode.NONE || topic.error().isRetriable() ? null : topic.error();
     }
@@ -182,11 +182,11 @@ public final class OffsetLookup {
 
     private void receive(TopicPartition partition, ListOffsetsPartitionResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
-        if (!open.containsKey(partition)) {
+        if (!pending.containsKey(partition)) {
             return;
         }
         if (error == ErrorCode.NONE) {
-            open.remove(partition);
+            pending.remove(partition);
             listener.onFound(
                     partition, new OffsetAndTimestamp(response.offset(), response.timestamp(), response.leaderEpoch()));
         } else if (error.isRetriable()) {
@@ -197,7 +197,7 @@ public final class OffsetLookup {
     }
 
     private void refuse(TopicPartition partition, ErrorCode error) {
-        if (open.remove(partition) != null) {
+        if (pending.remove(partition) != null) {
             listener.onRefused(partition, error);
         }
     }
@@ -218,7 +218,7 @@ public final class OffsetLookup {
             if (failure.retriable()) {
                 retryLater();
             } else {
-                List.copyOf(open.keySet()).forEach(partition -> refuse(partition, ErrorCode.UNSUPPORTED_VERSION));
+                List.copyOf(pending.keySet()).forEach(partition -> refuse(partition, ErrorCode.UNSUPPORTED_VERSION));
             }
         }
     }

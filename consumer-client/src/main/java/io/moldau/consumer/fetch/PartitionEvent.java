@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /**
- * What the loop reports about one partition. The user's thread drops events whose {@code generation} is not the last
- * seek's.
+ * What the loop reports about one partition. The user's thread drops events whose {@code generation} predates the last
+ * seek.
  */
 public sealed interface PartitionEvent {
 
@@ -33,7 +33,7 @@ public sealed interface PartitionEvent {
             List<AbortedTransaction> aborted)
             implements PartitionEvent {}
 
-    /** The offset at which a partition begins that was not started at a known one. */
+    /** The loop has looked up the partition's start position. */
     record Positioned(TopicPartition partition, int generation, long offset) implements PartitionEvent {}
 
     /** The group has committed no offset for the partition: {@code auto.offset.reset} decides where it begins. */

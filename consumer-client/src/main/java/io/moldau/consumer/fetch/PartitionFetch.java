@@ -8,7 +8,7 @@ import io.moldau.protocol.api.TopicPartition;
  */
 final class PartitionFetch {
 
-    /** One that the user's thread reads, and one after it. */
+    /** Buffered responses per partition: one that the user's thread reads, and one prefetched. */
     static final int MAX_BUFFERED = 2;
 
     private sealed interface State {}

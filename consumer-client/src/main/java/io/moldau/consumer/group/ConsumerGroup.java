@@ -107,7 +107,7 @@ public final class ConsumerGroup {
         polls.onPoll();
     }
 
-    /** Subscribes to these topics, as a new member or as the member that this consumer is. */
+    /** Subscribes to these topics, and joins the group unless this consumer is already a member. */
     public void subscribe(TopicSelection selection) {
         denied = List.of();
         polls.start();
@@ -138,7 +138,7 @@ public final class ConsumerGroup {
         events.accept(new GroupEvent.Unsubscribed());
     }
 
-    /** Commits offsets; repeats the request after a retriable error while {@code mayRetry}. */
+    /** Commits offsets; retries after a retriable error while {@code mayRetry}. */
     public void commit(
             Map<TopicPartition, OffsetAndMetadata> committed, BooleanSupplier mayRetry, CommitListener listener) {
         offsets.commit(committed, mayRetry, listener);
@@ -149,7 +149,7 @@ public final class ConsumerGroup {
         return membership.metadata();
     }
 
-    /** Reads committed offsets; repeats the request after a retriable error while {@code mayRetry}. */
+    /** Reads committed offsets; retries after a retriable error while {@code mayRetry}. */
     public void committed(Set<TopicPartition> partitions, BooleanSupplier mayRetry, CommittedListener listener) {
         offsets.fetch(partitions, mayRetry, listener);
     }

@@ -3,7 +3,7 @@ package io.moldau.consumer.group;
 import io.moldau.protocol.api.ErrorCode;
 
 /**
- * An error that repeating the request did not, or would not, change.
+ * An error of a group request that is not retriable, or that persisted through the retries.
  *
  * @param message one sentence for the user
  */

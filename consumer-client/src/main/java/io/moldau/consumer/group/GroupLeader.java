@@ -49,7 +49,9 @@ final class GroupLeader {
         client.onMetadata(metadata -> onMetadata());
     }
 
-    /** Assigns partitions once all topics are known; {@code done} receives what the SyncGroup request has to hold. */
+    /**
+     * Assigns partitions once all topics are known; {@code done} receives the assignments for the SyncGroup request.
+     */
     void assign(
             Assignor assignor, List<JoinGroupResponseMember> joined, Consumer<List<SyncGroupRequestAssignment>> done) {
         List<Member> members = joined.stream().map(GroupLeader::member).sorted().toList();

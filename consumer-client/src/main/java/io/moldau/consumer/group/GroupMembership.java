@@ -53,12 +53,12 @@ final class GroupMembership {
     /** The topics of the last JoinGroup request. */
     private Set<String> joinedTopics = Set.of();
 
-    /** What the user's thread reads while the member joins: nothing, unless the group is cooperative. */
+    /** The partitions that the member keeps while it joins: none, unless the group is cooperative. */
     private List<TopicPartition> owned = List.of();
 
     private @Nullable OwnedPartitions lastAssignment;
 
-    /** Why the member has to join again right after this rebalance; null if it has not. */
+    /** Why the member has to join again right after this rebalance; null if it need not. */
     private @Nullable String rejoinReason;
 
     private String joinReason = "";
@@ -109,7 +109,7 @@ final class GroupMembership {
         events.accept(new GroupEvent.JoinRequired(round, lost));
     }
 
-    /** The member is out of its generation, by the coordinator's answer or because the user does not poll. */
+    /** The member has lost its partitions, because the coordinator removed it or the user does not poll. */
     private void becomeLost(MemberIdentity next, String reason) {
         LOG.info("group {}: {} lost its partitions: {}", config.groupId(), identity.name(), reason);
         endGeneration();

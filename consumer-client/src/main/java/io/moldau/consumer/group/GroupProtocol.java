@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes that members of a group exchange through their coordinator, which does not read them: a version, then the
- * fields. Of a newer version than its own, a reader takes the fields it knows.
+ * fields. A reader ignores the fields that newer versions add.
  */
 final class GroupProtocol {
 
@@ -91,7 +91,7 @@ final class GroupProtocol {
     /**
      * Reads the subscription in a member's JoinGroup request.
      *
-     * @throws InvalidFrameException if the bytes are no subscription
+     * @throws InvalidFrameException if the bytes are not a subscription
      */
     static Subscription readSubscription(byte[] bytes) {
         WireReader in = new WireReader(Unpooled.wrappedBuffer(bytes));
@@ -109,9 +109,9 @@ final class GroupProtocol {
     }
 
     /**
-     * Reads the assignment of a member; no bytes are an empty one.
+     * Reads the assignment of a member; an empty array means no partitions.
      *
-     * @throws InvalidFrameException if the bytes are no assignment
+     * @throws InvalidFrameException if the bytes are not an assignment
      */
     static Set<TopicPartition> readAssignment(byte[] bytes) {
         Set<TopicPartition> assigned = new HashSet<>();

@@ -123,7 +123,7 @@ final class MemberMessages {
                 lowest(ApiKey.HEARTBEAT, STATIC_OTHER),
                 version -> request,
                 HeartbeatResponse.class,
-                // A coordinator without a response for this long has removed the member, or is down.
+                // A coordinator that does not respond for this long has removed the member, or is down.
                 Math.min(requestTimeoutMs, config.sessionTimeoutMs()),
                 reply);
     }

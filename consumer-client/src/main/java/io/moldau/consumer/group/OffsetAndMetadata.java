@@ -5,7 +5,7 @@ package io.moldau.consumer.group;
  *
  * @param offset of the next record to read, at least 0
  * @param leaderEpoch of the record before it, or −1
- * @param metadata any text of the committer's, often empty
+ * @param metadata free text from the application, often empty
  */
 public record OffsetAndMetadata(long offset, int leaderEpoch, String metadata) {
 

@@ -67,13 +67,13 @@ final class OffsetFetch {
     }
 
     static Result read(OffsetFetchResponse response, int version) {
-        Reading reading = new Reading();
+        ResultBuilder builder = new ResultBuilder();
         if (version < OffsetFetchRequest.GROUPS_SINCE) {
-            reading.addError(response.errorCode());
+            builder.addError(response.errorCode());
             for (var topic : response.topics()) {
                 for (var one : topic.partitions()) {
-                    reading.addError(one.errorCode());
-                    reading.add(
+                    builder.addError(one.errorCode());
+                    builder.add(
                             new TopicPartition(topic.name(), one.partitionIndex()),
                             one.committedOffset(),
                             one.committedLeaderEpoch(),
@@ -82,11 +82,11 @@ final class OffsetFetch {
             }
         } else {
             for (var group : response.groups()) {
-                reading.addError(group.errorCode());
+                builder.addError(group.errorCode());
                 for (var topic : group.topics()) {
                     for (var one : topic.partitions()) {
-                        reading.addError(one.errorCode());
-                        reading.add(
+                        builder.addError(one.errorCode());
+                        builder.add(
                                 new TopicPartition(topic.name(), one.partitionIndex()),
                                 one.committedOffset(),
                                 one.committedLeaderEpoch(),
@@ -95,10 +95,10 @@ final class OffsetFetch {
                 }
             }
         }
-        return new Result(reading.error, Map.copyOf(reading.offsets));
+        return new Result(builder.error, Map.copyOf(builder.offsets));
     }
 
-    private static final class Reading {
+    private static final class ResultBuilder {
         private ErrorCode error = ErrorCode.NONE;
         private final Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
 

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The offsets that a group has committed. A member commits under its member id and generation; a consumer with
- * partitions assigned by hand commits without them. On the loop only.
+ * partitions assigned manually commits without them. On the loop only.
  */
 final class Offsets {
 
@@ -44,7 +44,7 @@ final class Offsets {
         this.requestTimeoutMs = requestTimeoutMs;
     }
 
-    /** Commits; repeats the request after a retriable error while {@code mayRetry}. */
+    /** Commits; retries after a retriable error while {@code mayRetry}. */
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets, BooleanSupplier mayRetry, CommitListener listener) {
         commit(offsets, mayRetry, listener, 1);
     }
@@ -56,19 +56,19 @@ final class Offsets {
             int attempt) {
         MemberState state = membership.state();
         MemberIdentity identity = membership.identity();
-        boolean byHand = state instanceof MemberState.NotSubscribed;
+        boolean manuallyAssigned = state instanceof MemberState.NotSubscribed;
         if (state instanceof MemberState.Joining || state instanceof MemberState.Syncing) {
             listener.onCommitted(failure(ErrorCode.REBALANCE_IN_PROGRESS));
             return;
         }
-        if (!byHand && !identity.isMember()) {
+        if (!manuallyAssigned && !identity.isMember()) {
             listener.onCommitted(failure(ErrorCode.UNKNOWN_MEMBER_ID));
             return;
         }
         coordinator.send(OffsetCommit.request(
                 config.groupId(),
                 identity,
-                byHand ? null : config.instanceId(),
+                manuallyAssigned ? null : config.instanceId(),
                 offsets,
                 requestTimeoutMs,
                 new Reply<OffsetCommitResponse>() {
@@ -77,7 +77,7 @@ final class Offsets {
                         onFailure(OffsetCommit.error(response));
                     }
 
-                    /** Also for NONE. */
+                    /** Also handles success, as NONE. */
                     @Override
                     public void onFailure(ErrorCode error) {
                         coordinator.onError(error);
@@ -92,7 +92,9 @@ final class Offsets {
                         }
                     }
 
-                    /** Not as another member: since its generation began, others may have committed later offsets. */
+                    /**
+                     * Retries only in the same generation: after a rebalance, others may have committed later offsets.
+                     */
                     private void retry(MemberIdentity committer) {
                         if (committer.equals(membership.identity())) {
                             commit(offsets, mayRetry, listener, attempt + 1);
@@ -122,7 +124,7 @@ final class Offsets {
         }
     }
 
-    /** Reads committed offsets; repeats the request after a retriable error while {@code mayRetry}. */
+    /** Reads committed offsets; retries after a retriable error while {@code mayRetry}. */
     void fetch(Set<TopicPartition> partitions, BooleanSupplier mayRetry, CommittedListener listener) {
         fetch(partitions, mayRetry, listener, 1);
     }

@@ -106,7 +106,7 @@ final class SubscribedTopics {
                     @Override
                     public void onResponse(MetadataResponse response, int version) {
                         if (ClusterMetadata.isKnownTo(response)) {
-                            listed(matching, ClusterMetadata.of(response));
+                            onTopicsListed(matching, ClusterMetadata.of(response));
                         } else {
                             listAgain();
                         }
@@ -124,7 +124,7 @@ final class SubscribedTopics {
         client.sendToAny(call.withVersions(METADATA_VERSION, call.maxVersion()));
     }
 
-    private void listed(TopicSelection.Matching matching, ClusterMetadata metadata) {
+    private void onTopicsListed(TopicSelection.Matching matching, ClusterMetadata metadata) {
         if (isCurrent(matching)) {
             use(metadata.topics().values().stream()
                     .filter(topic -> topic.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)

@@ -21,9 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The assigned partitions and their positions; passes every change on to the fetcher. A partition that was not sought
- * starts at the next poll: where the group has committed, or else where {@code auto.offset.reset} says. User's thread
- * only.
+ * The assigned partitions and their positions; passes every change on to the fetcher. A partition without a seek starts
+ * at the next poll: where the group has committed, or else where {@code auto.offset.reset} says. User's thread only.
  */
 public final class Assignment {
 
@@ -67,7 +66,7 @@ public final class Assignment {
         for (TopicPartition name : names()) {
             if (!names.contains(name)) {
                 positions.remove(name);
-                metrics.removed(name);
+                metrics.removePartition(name);
                 loop.execute(() -> fetcher.stop(name));
             }
         }
@@ -75,7 +74,7 @@ public final class Assignment {
             if (!positions.containsKey(name)) {
                 PartitionPosition position = new PartitionPosition(name);
                 positions.put(name, position);
-                metrics.added(position);
+                metrics.addPartition(position);
                 unstarted = true;
             }
         }
@@ -90,14 +89,14 @@ public final class Assignment {
         return position;
     }
 
-    /** The position that an event is about; null if the partition was sought or revoked since. */
+    /** The position that an event is about; null if a seek or a revocation has made the event stale. */
     @Nullable
     PartitionPosition current(PartitionEvent event) {
         PartitionPosition position = positions.get(event.partition());
         return position != null && position.generation() == event.generation() ? position : null;
     }
 
-    /** Seeks. */
+    /** Seeks to {@code start}, and restarts fetching there. */
     public void start(TopicPartition name, StartPosition start) {
         PartitionPosition position = get(name);
         int generation = ++generations;
@@ -106,7 +105,7 @@ public final class Assignment {
         loop.execute(() -> fetcher.start(name, generation, start, paused, position.ends()));
     }
 
-    /** Starts the partitions that were assigned and not sought. */
+    /** Starts the newly assigned partitions that have had no seek. */
     void startUnpositioned() {
         if (!unstarted) {
             return;
@@ -139,10 +138,10 @@ public final class Assignment {
     }
 
     /**
-     * The log was truncated below the position: continues at the first offset whose record may be another one, or fails
+     * The log was truncated below the position: continues at the first offset at which the logs diverge, or fails
      * if {@code auto.offset.reset} is none.
      */
-    void truncated(PartitionPosition position, long offset) {
+    void onTruncation(PartitionPosition position, long offset) {
         String what = "an unclean election has truncated the log to offset " + offset;
         if (reset == OffsetReset.NONE) {
             position.becomeFailed(new ConsumeException(Reason.OFFSET_OUT_OF_RANGE, position.name(), what));

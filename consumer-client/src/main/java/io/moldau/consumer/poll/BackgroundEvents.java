@@ -123,8 +123,8 @@ public final class BackgroundEvents {
     }
 
     /**
-     * Runs a request on the loop and waits for its result. When the wait ends early, the result is cancelled, by which
-     * the request can see that its caller has gone.
+     * Runs a request on the loop and waits for its result. When the wait ends early, the result is cancelled, so the
+     * request can see that its caller has gone.
      *
      * @throws WakeupException after a wake-up; if it came first, the request has not run
      * @throws ConsumeException if the request failed, or there was no result in time

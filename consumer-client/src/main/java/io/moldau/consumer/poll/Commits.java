@@ -64,7 +64,7 @@ public final class Commits {
         this.nextAutoCommitMs = clock.monotonicMs() + config.autoCommitIntervalMs();
     }
 
-    /** Commits and waits; repeats the request after retriable errors. */
+    /** Commits and waits; retries after retriable errors. */
     public void sync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
         if (!offsets.isEmpty()) {
             events.<Boolean>call(
@@ -167,7 +167,7 @@ public final class Commits {
         return pending > 0;
     }
 
-    /** Committed offsets; without the partitions for which nothing is committed. */
+    /** Committed offsets; omits the partitions for which nothing is committed. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions, Duration timeout) {
         return events.<Map<TopicPartition, OffsetAndMetadata>>call(
                 loop,

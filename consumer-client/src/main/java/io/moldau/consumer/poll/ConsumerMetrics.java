@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** What a consumer counts, under the names of Kafka's consumer. The user's thread counts; any thread reads. */
+/** The consumer's metrics, under Kafka's names. The user's thread writes; any thread reads. */
 public final class ConsumerMetrics {
 
     private static final double MILLIS = 1e-3;
@@ -25,14 +25,14 @@ public final class ConsumerMetrics {
         BYTES
     }
 
-    /** What was read of one topic, or of all. */
-    private static final class Read {
+    /** The fetch metrics of one topic, or of all topics. */
+    private static final class FetchMetrics {
 
         private final Counters<Count> counts;
         private final Distribution bytes = new Distribution();
         private final Distribution records = new Distribution();
 
-        Read(Counters<Count> counts) {
+        FetchMetrics(Counters<Count> counts) {
             this.counts = counts;
         }
 
@@ -64,12 +64,12 @@ public final class ConsumerMetrics {
     private final CallMetrics calls;
     private final Clock clock;
     private final boolean readCommitted;
-    private final Read total = new Read(new Counters<>(Count.class));
-    private final Map<String, Read> topics = new HashMap<>();
+    private final FetchMetrics total = new FetchMetrics(new Counters<>(Count.class));
+    private final Map<String, FetchMetrics> topics = new HashMap<>();
     private final Map<TopicPartition, Progress> partitions = new ConcurrentHashMap<>();
     private final Distribution betweenPollsMs = new Distribution();
     private final LongAdder rebalances = new LongAdder();
-    private volatile long polledNs;
+    private volatile long lastPollNs;
 
     /** @param calls of the consumer's connections */
     public ConsumerMetrics(ClientMetrics metrics, CallMetrics calls, Clock clock, boolean readCommitted) {
@@ -79,15 +79,15 @@ public final class ConsumerMetrics {
         this.readCommitted = readCommitted;
         metrics.of("metrics")
                 .recent("time-between-poll", betweenPollsMs, 1)
-                .value("last-poll-seconds-ago", () -> polledNs == 0 ? -1.0 : (clock.nanos() - polledNs) / 1e9);
+                .value("last-poll-seconds-ago", () -> lastPollNs == 0 ? -1.0 : (clock.nanos() - lastPollNs) / 1e9);
         Attributes fetches = total.describe(metrics.of("fetch-manager-metrics"))
                 .recent("fetch-throttle-time", calls.throttleTimesMs(), 1)
-                .value("records-lag-max", () -> furthest(this::lag))
-                .value("records-lead-min", () -> -furthest(progress -> -lead(progress)));
+                .value("records-lag-max", () -> maxOverPartitions(this::lag))
+                .value("records-lead-min", () -> -maxOverPartitions(progress -> -lead(progress)));
         describe(fetches, "fetch", "fetch-latency", ApiKey.FETCH);
     }
 
-    /** Adds what only members of a group have. */
+    /** Adds the metrics of group membership. */
     public void describeMember() {
         Attributes member = metrics.of("coordinator-metrics")
                 .value("assigned-partitions", () -> (double) partitions.size())
@@ -103,7 +103,7 @@ public final class ConsumerMetrics {
         bean.rate(name, latencies::count).recent(timeName, latencies, MILLIS);
     }
 
-    private double furthest(ToLongFunction<Progress> distance) {
+    private double maxOverPartitions(ToLongFunction<Progress> distance) {
         return partitions.values().stream().mapToLong(distance).max().stream()
                 .asDoubleStream()
                 .findFirst()
@@ -119,23 +119,23 @@ public final class ConsumerMetrics {
     }
 
     /** The user polls. */
-    void polled() {
+    void recordPoll() {
         long nowNs = clock.nanos();
-        if (polledNs != 0) {
-            betweenPollsMs.record((nowNs - polledNs) / 1_000_000);
+        if (lastPollNs != 0) {
+            betweenPollsMs.record((nowNs - lastPollNs) / 1_000_000);
         }
-        polledNs = nowNs;
+        lastPollNs = nowNs;
     }
 
     /** The group has assigned partitions. */
-    void rebalanced() {
+    void recordRebalance() {
         rebalances.increment();
     }
 
     /** All records of a fetch were returned. */
-    void read(TopicPartition partition, int bytes, int records) {
-        Read topic = topics.computeIfAbsent(partition.topic(), name -> {
-            Read added = new Read(new Counters<>(Count.class, total.counts));
+    void recordFetch(TopicPartition partition, int bytes, int records) {
+        FetchMetrics topic = topics.computeIfAbsent(partition.topic(), name -> {
+            FetchMetrics added = new FetchMetrics(new Counters<>(Count.class, total.counts));
             added.describe(metrics.of("fetch-manager-metrics", "topic", name));
             return added;
         });
@@ -146,7 +146,7 @@ public final class ConsumerMetrics {
     }
 
     /** The position of a partition has changed. */
-    void moved(PartitionPosition position) {
+    void updatePosition(PartitionPosition position) {
         Progress progress = partitions.get(position.name());
         if (progress != null) {
             position.offset().ifPresent(offset -> progress.offset = offset);
@@ -154,7 +154,7 @@ public final class ConsumerMetrics {
     }
 
     /** A partition is assigned. */
-    void added(PartitionPosition position) {
+    void addPartition(PartitionPosition position) {
         Progress progress = new Progress(position.ends());
         partitions.put(position.name(), progress);
         bean(position.name()).value("records-lag", () -> (double) lag(progress)).value("records-lead", () ->
@@ -170,12 +170,12 @@ public final class ConsumerMetrics {
     }
 
     /** A partition is not assigned any more. */
-    void removed(TopicPartition partition) {
+    void removePartition(TopicPartition partition) {
         partitions.remove(partition);
         metrics.remove("fetch-manager-metrics", tags(partition));
     }
 
-    /** The current values, by the names of MBeans and attributes. Any thread. */
+    /** The current values, by MBean name and attribute. Any thread. */
     public Map<String, Map<String, Object>> values() {
         return metrics.values();
     }

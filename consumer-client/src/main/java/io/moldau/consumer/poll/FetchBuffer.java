@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Fetched records that no poll has returned yet, in the order of their arrival. Drops those that a seek or a revocation
- * has overtaken. User's thread only.
+ * has made stale. User's thread only.
  */
 public final class FetchBuffer<K, V> {
 
@@ -91,7 +91,7 @@ public final class FetchBuffer<K, V> {
 
     private void stop(PartitionPosition position, PartitionEvent event) {
         if (event instanceof PartitionEvent.Truncated truncated) {
-            assignment.truncated(position, truncated.offset());
+            assignment.onTruncation(position, truncated.offset());
         } else if (event instanceof PartitionEvent.Stopped stopped) {
             stop(position, stopped);
         }
@@ -127,7 +127,7 @@ public final class FetchBuffer<K, V> {
             if (position == null
                     || position.failure() != null
                     || (!position.isPaused() && drain(fetch, position, records, max))) {
-                metrics.read(fetch.fetched().partition(), fetch.fetched().bytes(), fetch.returned());
+                metrics.recordFetch(fetch.fetched().partition(), fetch.fetched().bytes(), fetch.returned());
                 all.remove();
                 fetch.release();
                 onReleased.accept(fetch.fetched());
@@ -145,7 +145,7 @@ public final class FetchBuffer<K, V> {
         return records.isEmpty() || (records.size() < max && bytesLeft > 0);
     }
 
-    /** Moves records from a fetch to {@code records}; whether none are left. */
+    /** Moves records from a fetch to {@code records}; returns whether the fetch is exhausted. */
     private boolean drain(
             CompletedFetch<K, V> fetch, PartitionPosition position, List<ConsumerRecord<K, V>> records, int max) {
         try {
@@ -164,7 +164,7 @@ public final class FetchBuffer<K, V> {
             assignment.fail(position, e);
             return true;
         } finally {
-            metrics.moved(position);
+            metrics.updatePosition(position);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a consumer with a group does beside reading, at every poll and when it closes. User's thread only. */
+/** Runs commits and rebalances during each poll, and leaves the group on close. User's thread only. */
 public final class GroupMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);

@@ -31,7 +31,9 @@ public final class OffsetQueries {
         this.events = events;
     }
 
-    /** The offset of each partition at one of the timestamps that stand for the ends of a log. */
+    /**
+     * The first or the end offset of each partition; {@code timestamp} is the ListOffsets value for earliest or latest.
+     */
     public Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions, long timestamp, Duration timeout) {
         Map<TopicPartition, Long> timestamps = new HashMap<>();
         partitions.forEach(partition -> timestamps.put(partition, timestamp));
@@ -40,7 +42,7 @@ public final class OffsetQueries {
         return offsets;
     }
 
-    /** The first record of each partition at or after a time; without the partitions that have none. */
+    /** The first record of each partition at or after a time; omits the partitions that have none. */
     public Map<TopicPartition, OffsetAndTimestamp> byTime(Map<TopicPartition, Long> timestampsMs, Duration timeout) {
         timestampsMs.forEach((partition, timestampMs) -> {
             if (timestampMs < 0) {

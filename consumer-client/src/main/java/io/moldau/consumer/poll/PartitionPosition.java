@@ -23,7 +23,7 @@ final class PartitionPosition {
 
     private long offset = UNKNOWN;
 
-    /** Of the last record that was read since the seek. */
+    /** The leader epoch of the last record that was read since the seek. */
     private int leaderEpoch = NO_EPOCH;
 
     /** Whether fetching has begun since the assignment. If not, the next poll decides where. */

@@ -48,7 +48,7 @@ public final class Poller<K, V> {
     /** The next records; none if none came in time. */
     public List<ConsumerRecord<K, V>> poll(Duration timeout) {
         events.checkState();
-        metrics.polled();
+        metrics.recordPoll();
         Deadline deadline = Deadline.after(timeout, clock);
         while (true) {
             takeEvents();
@@ -131,13 +131,13 @@ public final class Poller<K, V> {
             buffer.accept(ofPartition);
         } else if (event instanceof GroupEvent ofGroup && member != null) {
             if (ofGroup instanceof GroupEvent.Assigned) {
-                metrics.rebalanced();
+                metrics.recordRebalance();
             }
             member.accept(ofGroup);
         }
     }
 
-    /** What the consumer counts. */
+    /** The consumer's metrics. */
     public ConsumerMetrics metrics() {
         return metrics;
     }

@@ -30,7 +30,7 @@ public final class Rebalances {
     private final Loop loop;
     private final Assignment assignment;
     private final Commits commits;
-    private final Deque<GroupEvent> waiting = new ArrayDeque<>();
+    private final Deque<GroupEvent> pendingEvents = new ArrayDeque<>();
 
     /** The subscribed topics; null without a subscription. */
     private @Nullable TopicSelection selection;
@@ -73,7 +73,7 @@ public final class Rebalances {
 
     /** Subscribes, or subscribes to other topics. After a failure the member tries again to join. */
     public void subscribe(TopicSelection newSelection, RebalanceListener newListener) {
-        if (waiting.removeIf(event -> event instanceof GroupEvent.Failed)) {
+        if (pendingEvents.removeIf(event -> event instanceof GroupEvent.Failed)) {
             lose();
         }
         selection = newSelection;
@@ -105,7 +105,7 @@ public final class Rebalances {
         assignment.assign(Set.of());
         revoking = false;
         failure = null;
-        waiting.clear();
+        pendingEvents.clear();
         loop.execute(() -> group.unsubscribe(reason, left));
         throwListenerFailure();
     }
@@ -115,7 +115,7 @@ public final class Rebalances {
         if (event instanceof GroupEvent.Unsubscribed) {
             endingSubscriptions--;
         } else if (endingSubscriptions == 0) {
-            waiting.add(event);
+            pendingEvents.add(event);
         }
     }
 
@@ -125,8 +125,8 @@ public final class Rebalances {
      * @throws ConsumeException if the member is out of the group, or a listener failed
      */
     void handleEvents() {
-        while (!revoking && !waiting.isEmpty()) {
-            handle(waiting.remove());
+        while (!revoking && !pendingEvents.isEmpty()) {
+            handle(pendingEvents.remove());
         }
         throwListenerFailure();
         if (failure != null) {
@@ -224,9 +224,9 @@ public final class Rebalances {
         });
     }
 
-    /** Whether an event that waits says that all partitions are lost: then it is too late to revoke any. */
+    /** Whether a queued event says that all partitions are lost: then it is too late to revoke any. */
     private boolean isLossWaiting() {
-        return waiting.stream()
+        return pendingEvents.stream()
                 .anyMatch(event -> event instanceof GroupEvent.Failed
                         || (event instanceof GroupEvent.JoinRequired join && join.lost()));
     }

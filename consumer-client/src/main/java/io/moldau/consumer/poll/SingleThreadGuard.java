@@ -18,7 +18,7 @@ public final class SingleThreadGuard {
         CLOSED
     }
 
-    private final AtomicReference<@Nullable Thread> user = new AtomicReference<>();
+    private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
     private int depth;
     private State state = State.OPEN;
 
@@ -62,7 +62,7 @@ public final class SingleThreadGuard {
 
     private void enter() {
         Thread current = Thread.currentThread();
-        if (user.get() != current && !user.compareAndSet(null, current)) {
+        if (owner.get() != current && !owner.compareAndSet(null, current)) {
             throw new ConcurrentModificationException("a consumer is for one thread at a time");
         }
         depth++;
@@ -70,7 +70,7 @@ public final class SingleThreadGuard {
 
     private void exit() {
         if (--depth == 0) {
-            user.set(null);
+            owner.set(null);
         }
     }
 }

@@ -42,7 +42,7 @@ final class ActiveController implements Publisher.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActiveController.class);
 
-    /** The first election of preferred leaders comes soon: the previous controllers may have died before theirs. */
+    /** The first preferred leader election runs early: earlier controllers may have died before they ran one. */
     private static final long FIRST_BALANCE_MS = 5_000;
 
     private final ControllerContext context;
@@ -53,7 +53,7 @@ final class ActiveController implements Publisher.Listener {
     private final Decisions decisions;
     private final TopicDeletionManager deletions;
     private final Reassignments reassignments;
-    private final WrittenReassignments writtenReassignments;
+    private final ZkReassignments zkReassignments;
     private final IsrNotifications isrNotifications;
     private final UncleanRecoveries uncleanRecoveries;
     private final OfflineReplicas offlineReplicas;
@@ -61,7 +61,7 @@ final class ActiveController implements Publisher.Listener {
     private boolean ready;
 
     /**
-     * @param deletionWaiters of this epoch and of those before that this broker renewed
+     * @param deletionWaiters requests that wait for a topic's deletion; they survive a renewal of the epoch
      * @param onBroken runs once if the epoch ends because the image may differ from the store
      */
     ActiveController(
@@ -83,11 +83,11 @@ final class ActiveController implements Publisher.Listener {
                 ClusterImage.empty(context.clusterId()),
                 context.publisher(),
                 this::onApplied,
-                this::breakOff);
+                this::abortEpoch);
         this.deletions =
                 new TopicDeletionManager(reads, context.loop(), context.publisher(), decisions, deletionWaiters);
         this.reassignments = new Reassignments(decisions);
-        this.writtenReassignments = new WrittenReassignments(reads, decisions, reassignments);
+        this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);
         this.isrNotifications = new IsrNotifications(reads, decisions);
         this.uncleanRecoveries =
                 new UncleanRecoveries(decisions, context.publisher(), context.loop(), context.clock(), lifetime);
@@ -174,7 +174,7 @@ final class ActiveController implements Publisher.Listener {
         watchBrokers();
         watchTopics();
         deletions.watch();
-        writtenReassignments.watch();
+        zkReassignments.watch();
         isrNotifications.watch();
         offlineReplicas.watch();
     }
@@ -183,7 +183,7 @@ final class ActiveController implements Publisher.Listener {
         return context.leaders().unclean();
     }
 
-    /** A report that a broker refuses connections: the controller tries for itself. */
+    /** Probes a broker that reportedly refuses connections. */
     void suspect(int brokerId) {
         BrokerRegistration broker = decisions.image().brokers().get(brokerId);
         if (broker != null && brokerId != context.brokerId()) {
@@ -243,7 +243,7 @@ final class ActiveController implements Publisher.Listener {
     private void onApplied(ClusterImage image) {
         deletions.advance(image);
         reassignments.advance(image);
-        writtenReassignments.advance(image);
+        zkReassignments.advance(image);
     }
 
     private void watchBrokers() {
@@ -314,10 +314,10 @@ final class ActiveController implements Publisher.Listener {
 
     private void onReadFailure(Outcome<?> failure) {
         LOG.warn("cannot read the state of the cluster: {}", failure);
-        breakOff();
+        abortEpoch();
     }
 
-    private void breakOff() {
+    private void abortEpoch() {
         if (!lifetime.hasEnded()) {
             end();
             onBroken.accept(this);

@@ -49,7 +49,7 @@ public final class Controller {
 
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
-    /** The pause before the next controller epoch after one that broke off. */
+    /** The pause before the next controller epoch after one that was aborted. */
     private static final long RETRY_MS = 100;
 
     private final ControllerContext context;
@@ -58,7 +58,7 @@ public final class Controller {
     private final DeletionWaiters deletionWaiters = new DeletionWaiters();
     private final ControllerMetrics metrics = new ControllerMetrics();
 
-    /** Null while another broker is the controller, and between an epoch that broke off and the next. */
+    /** Null while another broker is the controller, and between an epoch that was aborted and the next. */
     private @Nullable ActiveController active;
 
     /** Whether the connection to the store is lost: then no decision can be stored. */
@@ -120,7 +120,7 @@ public final class Controller {
                 .map(controller -> controller.decisions().image());
     }
 
-    /** What this broker counts while it is the controller. */
+    /** The controller's metrics. */
     public ControllerMetrics metrics() {
         return metrics;
     }
@@ -131,7 +131,7 @@ public final class Controller {
      * @param validateOnly check everything and create nothing
      */
     public void createTopics(
-            List<NewTopic> topics, boolean validateOnly, Consumer<Optional<List<Result<TopicImage>>>> answered) {
+            List<NewTopic> topics, boolean validateOnly, Consumer<Optional<List<Result<TopicImage>>>> callback) {
         submit(
                 ControllerEvent.TOPIC_CHANGE,
                 "create " + topics.size() + " topics",
@@ -141,17 +141,17 @@ public final class Controller {
                     if (active != null) {
                         active.reassignments().grow(context.replicationFactors());
                     }
-                    answered.accept(answer);
+                    callback.accept(answer);
                 });
     }
 
     /** Marks topics for deletion, which then proceeds by itself. A result holds the topic's name. */
-    public void deleteTopics(List<TopicReference> topics, Consumer<Optional<List<Result<String>>>> answered) {
+    public void deleteTopics(List<TopicReference> topics, Consumer<Optional<List<Result<String>>>> callback) {
         submit(
                 ControllerEvent.TOPIC_DELETION,
                 "delete " + topics.size() + " topics",
                 image -> TopicDeletion.request(image, topics),
-                answered);
+                callback);
     }
 
     /**
@@ -172,40 +172,40 @@ public final class Controller {
      * @param validateOnly check everything and add nothing
      */
     public void createPartitions(
-            List<NewPartitions> requests, boolean validateOnly, Consumer<Optional<List<Result<String>>>> answered) {
+            List<NewPartitions> requests, boolean validateOnly, Consumer<Optional<List<Result<String>>>> callback) {
         submit(
                 ControllerEvent.TOPIC_CHANGE,
                 "add partitions to " + requests.size() + " topics",
                 image -> PartitionCreation.decide(image, requests, validateOnly, context.random()),
-                answered);
+                callback);
     }
 
     /**
-     * Changes the ISR of partitions as their leader proposes; rejected whole when the sender has another registration.
+     * Changes the ISR of partitions as their leader proposes; rejects the whole request if the broker epoch is stale.
      */
     public void changeIsr(
             int brokerId,
             long brokerEpoch,
             List<IsrChangeRequest> requests,
-            Consumer<Optional<Result<List<IsrChangeResult>>>> answered) {
+            Consumer<Optional<Result<List<IsrChangeResult>>>> callback) {
         submit(
                 ControllerEvent.ISR_CHANGE,
                 "ISR of " + requests.size() + " partitions",
                 image -> IsrChange.decide(image, brokerId, brokerEpoch, requests),
-                answered);
+                callback);
     }
 
     /**
-     * Elects other leaders before a broker stops. The result holds what it still leads although there are other
-     * replicas.
+     * Elects other leaders before a broker stops. The result holds the partitions that it still leads although there
+     * are other replicas.
      */
     public void shutDownBroker(
-            int brokerId, long brokerEpoch, Consumer<Optional<Result<List<TopicPartition>>>> answered) {
+            int brokerId, long brokerEpoch, Consumer<Optional<Result<List<TopicPartition>>>> callback) {
         submit(
                 ControllerEvent.CONTROLLED_SHUTDOWN,
                 "controlled shutdown of broker " + brokerId,
                 image -> BrokerShutdown.decide(image, brokerId, brokerEpoch),
-                answered);
+                callback);
     }
 
     /**
@@ -216,12 +216,12 @@ public final class Controller {
     public void electLeaders(
             ElectionType type,
             Optional<List<TopicPartition>> partitions,
-            Consumer<Optional<Map<TopicPartition, Result<Integer>>>> answered) {
+            Consumer<Optional<Map<TopicPartition, Result<Integer>>>> callback) {
         submit(
                 ControllerEvent.MANUAL_LEADER_BALANCE,
                 "election of leaders",
                 image -> ElectLeaders.decide(image, type, partitions.orElseGet(image::allPartitions)),
-                answered);
+                callback);
     }
 
     /**
@@ -232,7 +232,7 @@ public final class Controller {
      */
     public void reassign(
             Map<TopicPartition, Optional<List<Integer>>> targets,
-            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> answered) {
+            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
         submit(
                 ControllerEvent.PARTITION_REASSIGNMENT,
                 "reassignment of " + targets.size() + " partitions",
@@ -241,13 +241,13 @@ public final class Controller {
                     if (answer.isPresent() && active != null) {
                         active.reassignments().track(targets.keySet());
                     }
-                    answered.accept(answer);
+                    callback.accept(answer);
                 });
     }
 
     /** Lists the running reassignments of some partitions or, when empty, of all. */
     public void reassignments(
-            Optional<List<TopicPartition>> partitions, Consumer<Optional<Map<TopicPartition, Assignment>>> answered) {
+            Optional<List<TopicPartition>> partitions, Consumer<Optional<Map<TopicPartition, Assignment>>> callback) {
         submit(
                 ControllerEvent.LIST_PARTITION_REASSIGNMENT,
                 "list reassignments",
@@ -261,29 +261,29 @@ public final class Controller {
                     }
                     return Decision.none(running);
                 },
-                answered);
+                callback);
     }
 
     /** Allocates the next block of producer ids to a broker. */
     public void allocateProducerIds(
-            int brokerId, long brokerEpoch, Consumer<Optional<Result<ProducerIdBlock>>> answered) {
+            int brokerId, long brokerEpoch, Consumer<Optional<Result<ProducerIdBlock>>> callback) {
         context.loop().run(() -> {
             if (active == null || !active.isReady()) {
-                answered.accept(Optional.empty());
+                callback.accept(Optional.empty());
                 return;
             }
             BrokerRegistration sender = active.decisions().image().brokers().get(brokerId);
             if (sender == null) {
-                answered.accept(Optional.of(Result.rejected(
+                callback.accept(Optional.of(Result.rejected(
                         ErrorCode.BROKER_ID_NOT_REGISTERED, "broker " + brokerId + " is not registered")));
             } else if (sender.epoch() != brokerEpoch) {
-                answered.accept(Optional.of(Result.rejected(
+                callback.accept(Optional.of(Result.rejected(
                         ErrorCode.STALE_BROKER_EPOCH, "broker " + brokerId + " has another registration")));
             } else {
                 new ProducerIdBlocks(context.store())
                         .allocate(
                                 brokerId,
-                                outcome -> answered.accept(
+                                outcome -> callback.accept(
                                         outcome.isDone() ? Optional.of(Result.of(outcome.value())) : Optional.empty()));
             }
         });
@@ -307,12 +307,12 @@ public final class Controller {
             ControllerEvent kind,
             String name,
             Function<ClusterImage, Decision<R>> policy,
-            Consumer<Optional<R>> answered) {
+            Consumer<Optional<R>> callback) {
         context.loop().run(() -> {
             if (active == null || !active.isReady() || active.decisions().full()) {
-                answered.accept(Optional.empty());
+                callback.accept(Optional.empty());
             } else {
-                active.decisions().request(kind, name, policy, answered);
+                active.decisions().request(kind, name, policy, callback);
             }
         });
     }
@@ -331,8 +331,8 @@ public final class Controller {
     }
 
     /**
-     * The image may differ from the store: either another broker was elected, or this one begins a new epoch by
-     * reading.
+     * The image may differ from the store: either another broker was elected, or this one reloads the state in a new
+     * epoch.
      */
     private void onBroken(ActiveController broken) {
         if (active == broken) {

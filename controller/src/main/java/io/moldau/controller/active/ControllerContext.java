@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * What a controller works with.
+ * The dependencies and settings of a controller.
  *
- * @param loop the store's, where everything runs
+ * @param loop the store's loop, where everything runs
  * @param random chooses replicas and topic ids
  * @param brokerId this broker
- * @param replicationFactors of topics, by name, that may have been created while fewer brokers were live: the
- *     controller adds replicas when there are more
+ * @param replicationFactors the target replication factor by topic, for topics that may have been created with too few
+ *     live brokers: the controller adds replicas as brokers join
  */
 public record ControllerContext(
         MetadataStore store,

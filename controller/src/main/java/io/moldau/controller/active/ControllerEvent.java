@@ -1,6 +1,6 @@
 package io.moldau.controller.active;
 
-/** What a controller decides on, as Kafka's metrics group it. */
+/** The types of controller events, as Kafka's metrics group them. */
 public enum ControllerEvent {
     CONTROLLER_CHANGE("ControllerChange"),
     /** Brokers have come or gone. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What this broker counts while it is the controller. The controller's loop counts; any thread reads. */
+/** The controller's metrics. The controller's loop writes; any thread reads. */
 public final class ControllerMetrics {
 
     private final Map<ControllerEvent, Distribution> handling = new EnumMap<>(ControllerEvent.class);
@@ -30,7 +30,7 @@ public final class ControllerMetrics {
         return queueing;
     }
 
-    /** How many events wait. */
+    /** The size of the event queue. */
     public int waiting() {
         return waiting;
     }

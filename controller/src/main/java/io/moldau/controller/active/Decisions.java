@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * that order, and only then the next event. Lives on the controller's loop.
  *
  * <p>Every transaction checks that the controller epoch in the store is still this one. When a transaction fails, or
- * its outcome is unknown, the image may differ from the store: the epoch breaks off, nothing more is decided, and the
- * next one begins by reading.
+ * its outcome is unknown, the image may differ from the store: the controller aborts its epoch, decides nothing more,
+ * and reloads the state in the next epoch.
  *
  * <p>A request of a client may also lose a harmless race, because a Kafka broker creates topics in the store without
  * the controller. Nothing of such a request is stored. It is decided again after the watches had time to report the
@@ -45,7 +45,7 @@ final class Decisions {
     /** The pause before a request that lost a race is decided again. */
     static final long RACE_PAUSE_MS = 100;
 
-    /** How often a request is decided that loses a race each time. */
+    /** The maximum number of attempts for a request that keeps losing races. */
     static final int MAX_ATTEMPTS = 5;
 
     private final MetadataStore store;
@@ -56,7 +56,7 @@ final class Decisions {
     private final Publisher publisher;
     private final Consumer<ClusterImage> onApplied;
     private final Runnable onBroken;
-    private final Queue<Event<?>> waiting = new ArrayDeque<>();
+    private final Queue<Event<?>> queue = new ArrayDeque<>();
     private ClusterImage image;
 
     /** Whether the transactions of an event are in flight. */
@@ -68,7 +68,7 @@ final class Decisions {
     /**
      * @param epochVersion the version of the node with the controller epoch after this election
      * @param onApplied runs after each change of the image was published
-     * @param onBroken runs once if the epoch breaks off
+     * @param onBroken runs once if the epoch is aborted
      */
     Decisions(
             MetadataStore store,
@@ -94,14 +94,14 @@ final class Decisions {
     /**
      * An event that waits for its decision.
      *
-     * @param attempts how often it may be decided when it loses races; 0 if a failed transaction breaks the epoch off
+     * @param attempts the attempts left if it loses races; 0 if a failed transaction aborts the epoch
      *     at once
      */
     private record Event<R>(
             ControllerEvent kind,
             String name,
             Function<ClusterImage, Decision<R>> policy,
-            Consumer<Optional<R>> answered,
+            Consumer<Optional<R>> callback,
             int attempts,
             long sinceNs) {
 
@@ -110,11 +110,11 @@ final class Decisions {
         }
 
         Event<R> nextAttempt() {
-            return new Event<>(kind, name, policy, answered, attempts - 1, sinceNs);
+            return new Event<>(kind, name, policy, callback, attempts - 1, sinceNs);
         }
 
         void abandon() {
-            answered.accept(Optional.empty());
+            callback.accept(Optional.empty());
         }
     }
 
@@ -124,44 +124,44 @@ final class Decisions {
 
     /** Whether {@link #MAX_WAITING} events wait. */
     boolean full() {
-        return waiting.size() >= MAX_WAITING;
+        return queue.size() >= MAX_WAITING;
     }
 
     /**
      * Queues an event.
      *
      * @param policy makes the decision when all earlier events are handled; it may run more than once
-     * @param answered receives the decision's answer when it is stored, applied and published; empty when the epoch
+     * @param callback receives the decision's answer when it is stored, applied and published; empty when the epoch
      *     ended before, and then it is unknown whether the decision was stored
      */
     <R> void submit(
             ControllerEvent kind,
             String name,
             Function<ClusterImage, Decision<R>> policy,
-            Consumer<Optional<R>> answered) {
-        add(new Event<>(kind, name, policy, answered, 0, clock.nanos()));
+            Consumer<Optional<R>> callback) {
+        add(new Event<>(kind, name, policy, callback, 0, clock.nanos()));
     }
 
     /**
      * Queues a request of a client or a broker. In contrast to {@link #submit} the epoch continues when another broker
      * or tool created the same node first, and when the decision fails with an exception.
      *
-     * @param answered as above; also empty when the request lost each race, and then nothing was stored
+     * @param callback as above; also empty when the request lost each race, and then nothing was stored
      */
     <R> void request(
             ControllerEvent kind,
             String name,
             Function<ClusterImage, Decision<R>> policy,
-            Consumer<Optional<R>> answered) {
-        add(new Event<>(kind, name, policy, answered, MAX_ATTEMPTS, clock.nanos()));
+            Consumer<Optional<R>> callback) {
+        add(new Event<>(kind, name, policy, callback, MAX_ATTEMPTS, clock.nanos()));
     }
 
     private void add(Event<?> event) {
         if (ended) {
             event.abandon();
         } else {
-            waiting.add(event);
-            metrics.setWaiting(waiting.size());
+            queue.add(event);
+            metrics.setWaiting(queue.size());
             next();
         }
     }
@@ -178,8 +178,8 @@ final class Decisions {
         if (!ended) {
             ended = true;
             image = ClusterImage.empty(image.clusterId());
-            List<Event<?>> abandoned = new ArrayList<>(waiting);
-            waiting.clear();
+            List<Event<?>> abandoned = new ArrayList<>(queue);
+            queue.clear();
             abandoned.forEach(Event::abandon);
         }
     }
@@ -190,17 +190,17 @@ final class Decisions {
             return;
         }
         deciding = true;
-        while (!busy && !ended && !waiting.isEmpty()) {
+        while (!busy && !ended && !queue.isEmpty()) {
             busy = true;
-            decide(waiting.remove());
+            decide(queue.remove());
         }
         deciding = false;
     }
 
     private <R> void decide(Event<R> event) {
-        metrics.setWaiting(waiting.size());
-        long begunNs = clock.nanos();
-        metrics.queueing().record((begunNs - event.sinceNs()) / 1_000);
+        metrics.setWaiting(queue.size());
+        long startNs = clock.nanos();
+        metrics.queueing().record((startNs - event.sinceNs()) / 1_000);
         Decision<R> decision;
         try {
             decision = event.policy().apply(image);
@@ -211,7 +211,7 @@ final class Decisions {
                 busy = false;
                 event.abandon();
             } else {
-                breakOff(event);
+                abortEpoch(event);
             }
             return;
         }
@@ -227,11 +227,11 @@ final class Decisions {
             } else if (outcome.isDone()) {
                 deleteLeftovers(fence, decision.leftovers());
                 apply(event, decision);
-                metrics.handling(event.kind()).record((clock.nanos() - begunNs) / 1_000);
+                metrics.handling(event.kind()).record((clock.nanos() - startNs) / 1_000);
             } else if (event.isRequest() && isLostRace(decision, outcome)) {
                 retry(event, outcome);
             } else {
-                breakOff(event, outcome);
+                abortEpoch(event, outcome);
             }
         });
     }
@@ -273,7 +273,7 @@ final class Decisions {
             image = delta.apply(image);
             publisher.publish(image, delta);
         }
-        ContainedLoop.contain(() -> event.answered().accept(Optional.of(decision.answer())), failure -> {
+        ContainedLoop.contain(() -> event.callback().accept(Optional.of(decision.answer())), failure -> {
             loop.onContained("the answer of " + event.name(), failure);
             event.abandon();
         });
@@ -283,12 +283,12 @@ final class Decisions {
         next();
     }
 
-    private void breakOff(Event<?> event, Outcome<Boolean> outcome) {
+    private void abortEpoch(Event<?> event, Outcome<Boolean> outcome) {
         LOG.warn("{} was not stored: {}", event.name(), outcome);
-        breakOff(event);
+        abortEpoch(event);
     }
 
-    private void breakOff(Event<?> event) {
+    private void abortEpoch(Event<?> event) {
         end();
         event.abandon();
         onBroken.run();

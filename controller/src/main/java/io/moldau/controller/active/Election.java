@@ -60,7 +60,7 @@ final class Election {
 
     private boolean renewing;
 
-    /** Whether a watch is set on the node that did not run yet: without this, every reconnection would add one. */
+    /** Whether a watch on the node is still pending: without this, every reconnection would add one. */
     private boolean controllerWatched;
 
     private boolean epochWatched;
@@ -69,7 +69,7 @@ final class Election {
      * Whether to replace a controller's node with our broker id and another session. Only at the first read after
      * registering: a paused process with the same id might wake up later, and the two would replace each other forever.
      */
-    private boolean mayReplaceOurself;
+    private boolean mayReplaceOwnNode;
 
     Election(MetadataStore store, Clock clock, int brokerId, Listener listener) {
         this.store = store;
@@ -83,7 +83,7 @@ final class Election {
     void join() {
         onSessionEnd();
         session = new Lifetime();
-        mayReplaceOurself = true;
+        mayReplaceOwnNode = true;
         runForElection();
     }
 
@@ -183,8 +183,8 @@ final class Election {
     }
 
     private void onController(Optional<StoredNode> controller) {
-        boolean mayReplace = mayReplaceOurself;
-        mayReplaceOurself = false;
+        boolean mayReplace = mayReplaceOwnNode;
+        mayReplaceOwnNode = false;
         if (controller.isEmpty()) {
             readEpoch(controller);
         } else if (isOurs(controller.get())) {
@@ -250,7 +250,7 @@ final class Election {
 
     /**
      * Continues only if the controller's node is still the same after the epoch was read: otherwise that epoch may be
-     * the one of another broker, elected in between.
+     * that of another broker, elected in between.
      */
     private void confirm(StoredNode controller, StoredNode epochNode) {
         store.read(StorePaths.CONTROLLER, session.bind(read -> {
@@ -284,7 +284,7 @@ final class Election {
             } else if (!outcome.failedWith(StoreError.CONNECTION_LOSS)) {
                 runForElection();
             }
-            // After a lost connection the outcome is unknown: the reconnection leads to a review.
+            // After a lost connection the outcome is unknown: the reconnection triggers a recheck.
         }));
     }
 

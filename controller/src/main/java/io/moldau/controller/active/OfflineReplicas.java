@@ -73,9 +73,9 @@ final class OfflineReplicas {
         List<TopicPartition> failed = new ArrayList<>(0);
         List<TopicPartition> working = new ArrayList<>(0);
         boolean anyOffline = !image.offlineOn(broker.id()).isEmpty();
-        for (LeaderAndIsrTopicError answered : response.topics()) {
-            TopicImage topic = image.topic(answered.topicId());
-            for (LeaderAndIsrPartitionError partition : answered.partitionErrors()) {
+        for (LeaderAndIsrTopicError topicResponse : response.topics()) {
+            TopicImage topic = image.topic(topicResponse.topicId());
+            for (LeaderAndIsrPartitionError partition : topicResponse.partitionErrors()) {
                 boolean isFailed = isStorageError(partition.errorCode());
                 if (topic != null && (isFailed || anyOffline)) {
                     (isFailed ? failed : working).add(new TopicPartition(topic.name(), partition.partitionIndex()));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one decision in as many transactions as it needs; each checks that the controller epoch in the store is still
- * the one of this controller. Lives on the controller's loop.
+ * this controller's. Lives on the controller's loop.
  *
  * <p>A new controller can complete any prefix of a decision's operations. Therefore a transaction is sent only when all
  * before it have succeeded, with one exception, which lets thousands of leader changes take one round trip:
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the writes.
  *
  * <p>The decision is then neither applied nor published: the first failure is the outcome, the controller epoch ends,
- * and the next one begins by reading. The store handles the requests of one session in their order, so that those reads
+ * and the next one reloads the state. The store handles the requests of one session in their order, so that those reads
  * see the effect of every transaction that was in flight. If another controller was elected in between, the check fails
  * for all of them.
  */

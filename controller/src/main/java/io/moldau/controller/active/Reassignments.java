@@ -59,7 +59,7 @@ final class Reassignments {
         advance(decisions.image());
     }
 
-    /** Completes what can be completed. */
+    /** Completes the reassignments whose target replicas are in sync. */
     void advance(ClusterImage image) {
         running.removeIf(key -> !Reassignment.isRunning(image, key));
         List<TopicPartition> complete = running.stream()

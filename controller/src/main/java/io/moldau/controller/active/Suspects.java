@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brokers that refuse connections although their sessions are alive: a killed process shows so seconds before its
- * session ends. They count as dead for the rest of the controller epoch, or until they accept a connection. An error
- * costs availability for a moment and no record, because leader epochs fence the former leader. Lives on the
- * controller's loop.
+ * Brokers that refuse connections although their sessions are alive: this reveals a killed process seconds before its
+ * session ends. They count as dead for the rest of the controller epoch, or until they accept a connection. A false
+ * suspicion briefly costs availability but loses no records, because leader epochs fence the former leader. Lives on
+ * the controller's loop.
  */
 final class Suspects {
 
@@ -55,7 +55,7 @@ final class Suspects {
         suspects.values().removeIf(suspect -> !isRegistered(suspect, registered));
     }
 
-    /** Those of the registered brokers that count as live. */
+    /** The registered brokers that count as live. */
     Map<Integer, BrokerRegistration> without(Map<Integer, BrokerRegistration> registered) {
         Map<Integer, BrokerRegistration> reachable = new TreeMap<>(registered);
         suspects.values().stream()

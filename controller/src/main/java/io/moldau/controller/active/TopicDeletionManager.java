@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the topics that are marked for deletion: first all replicas, then the topic's nodes. The deletion waits while
  * a broker with a replica is dead or the replica's log directory has failed: the replica would otherwise come back as
- * one of a topic that does not exist. Lives on the controller's loop, for one controller epoch.
+ * an orphan. Lives on the controller's loop, for one controller epoch.
  */
 final class TopicDeletionManager {
 
@@ -165,7 +165,9 @@ final class TopicDeletionManager {
         }));
     }
 
-    /** Deletes the nodes of all topics that have no replicas when it is decided: one write takes as long as many. */
+    /**
+     * Deletes the nodes of all topics whose replicas are gone, in one decision: many writes take no longer than one.
+     */
     private void submitNodes() {
         decisions.submit(
                 ControllerEvent.TOPIC_DELETION,

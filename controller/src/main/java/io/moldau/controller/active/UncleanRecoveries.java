@@ -29,7 +29,7 @@ final class UncleanRecoveries {
 
     private static final Logger LOG = LoggerFactory.getLogger(UncleanRecoveries.class);
 
-    /** How long a partition waits for replicas that may not have been in sync last; the default of KIP-966. */
+    /** How long a partition waits for replicas outside its last known ISR; the default of KIP-966. */
     private static final int MAX_WAIT_MS = 300_000;
 
     private final Decisions decisions;
@@ -38,7 +38,7 @@ final class UncleanRecoveries {
     private final Clock clock;
     private final Lifetime lifetime;
 
-    /** Since when each partition could recover without waiting for more replicas, on the monotonic clock. */
+    /** When each partition began to wait for replicas outside its last known ISR, on the monotonic clock. */
     private final Map<TopicPartition, Long> sinceMs = new HashMap<>();
 
     /** The responses to the latest requests. Earlier responses are ignored: a broker may have restarted since. */
@@ -64,7 +64,7 @@ final class UncleanRecoveries {
             BrokerRegistration broker = image.brokers().get(id);
             if (broker != null) {
                 publisher.describeLogEnds(image, broker, partitions, response -> {
-                    answers.put(id, known(broker, response));
+                    answers.put(id, logEnds(broker, response));
                     elect(partitions, answers);
                 });
             }
@@ -86,21 +86,21 @@ final class UncleanRecoveries {
         return nowMs - sinceMs.getOrDefault(partition, nowMs) >= MAX_WAIT_MS;
     }
 
-    private static Map<TopicPartition, LogEnd> known(BrokerRegistration broker, DescribeLogEndsResponse response) {
-        Map<TopicPartition, LogEnd> known = new HashMap<>();
+    private static Map<TopicPartition, LogEnd> logEnds(BrokerRegistration broker, DescribeLogEndsResponse response) {
+        Map<TopicPartition, LogEnd> logEnds = new HashMap<>();
         if (response.errorCode() != ErrorCode.NONE.code()) {
             LOG.warn("broker {} does not say where its logs end: {}", broker.id(), ErrorCode.of(response.errorCode()));
         }
         response.topics()
                 .forEach(topic -> topic.partitions().stream()
                         .filter(partition -> partition.errorCode() == ErrorCode.NONE.code())
-                        .forEach(partition -> known.put(
+                        .forEach(partition -> logEnds.put(
                                 new TopicPartition(topic.name(), partition.partition()),
                                 new LogEnd(
                                         partition.lastLeaderEpoch(),
                                         partition.endOffset(),
                                         partition.minInSyncReplicas()))));
-        return known;
+        return logEnds;
     }
 
     @SuppressWarnings("ReferenceEquality") // each check has a map of its own
@@ -112,7 +112,7 @@ final class UncleanRecoveries {
                         ? UncleanRecovery.decide(image, partitions, answers, this::hasWaited)
                         : Decision.none(Map.<TopicPartition, Integer>of()),
                 elected -> elected.filter(leaders -> !leaders.isEmpty()).ifPresent(leaders -> {
-                    answers.values().forEach(known -> known.keySet().removeAll(leaders.keySet()));
+                    answers.values().forEach(logEnds -> logEnds.keySet().removeAll(leaders.keySet()));
                     sinceMs.keySet().removeAll(leaders.keySet());
                     LOG.warn(
                             "every in-sync replica had crashed with its machine: the longest log leads, and records that"

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param replicas all of them, the preferred leader first; while a reassignment runs, its target and then those it
  *     removes
- * @param adding those of {@code replicas} that a running reassignment adds
- * @param removing those of {@code replicas} that a running reassignment removes
+ * @param adding the replicas that a running reassignment adds
+ * @param removing the replicas that a running reassignment removes
  */
 public record Assignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
 

@@ -26,7 +26,7 @@ public record BrokerRegistration(
         endpoints = List.copyOf(endpoints);
     }
 
-    /** A Kafka broker, or one of which no more is known. */
+    /** A Kafka broker, or a broker of unknown kind. */
     public BrokerRegistration(int id, long epoch, List<Endpoint> endpoints, @Nullable String rack) {
         this(id, epoch, endpoints, rack, false, false);
     }

@@ -45,7 +45,7 @@ public sealed interface ClusterChange {
         }
     }
 
-    /** Brokers are no replicas of a partition any more, and have to delete their logs of it. */
+    /** Brokers are no longer replicas of a partition, and have to delete their logs of it. */
     record ReplicasRemoved(String topic, int partition, List<Integer> brokers) implements ClusterChange {
         public ReplicasRemoved {
             brokers = List.copyOf(brokers);

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The changes from one image to the next. A delta has the version of the image that it was decided on and can be
- * applied to no other, so that no decision meets a state that it did not consider.
+ * applied to no other, so that no decision is applied to a state that it did not consider.
  */
 public record ClusterDelta(long baseVersion, List<ClusterChange> changes) {
 

@@ -45,7 +45,7 @@ public record ConfigEntity(Kind kind, String name) {
         return new ConfigEntity(Kind.BROKERS, Integer.toString(id));
     }
 
-    /** The settings of all brokers that have no other value of their own. */
+    /** The cluster-wide defaults for brokers. */
     public static ConfigEntity defaultBroker() {
         return new ConfigEntity(Kind.BROKERS, DEFAULT_NAME);
     }

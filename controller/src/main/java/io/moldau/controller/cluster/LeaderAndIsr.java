@@ -13,9 +13,8 @@ import java.util.stream.Stream;
  *     records
  * @param partitionEpoch raised by each write; starts at 0
  * @param controllerEpoch of the controller that decided this
- * @param lastInSync the replicas that have left the ISR since one of them may have lost records in a crash. They are
- *     forgotten as soon as a leader changes the ISR: it is alive then. If the ISR is empty, they are all that were in
- *     sync last
+ * @param lastInSync the replicas that have left the ISR since one of them may have lost records in a crash. Cleared
+ *     when a leader changes the ISR, which proves that it is alive. If the ISR is empty, this is the last known ISR
  */
 public record LeaderAndIsr(
         int leader,

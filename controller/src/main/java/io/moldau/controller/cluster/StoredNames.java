@@ -19,7 +19,10 @@ public final class StoredNames {
                         .replace("+", "%20");
     }
 
-    /** The name; null for the default entity. A name that is not encoded, which only a foreign client writes, stays. */
+    /**
+     * Decodes a node's name; null for the default entity. Returns a malformed name, which only third-party tools write,
+     * unchanged.
+     */
     public static @Nullable String decode(String stored) {
         if (stored.equals(ConfigEntity.DEFAULT_NAME)) {
             return null;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * starts its feeds, registers, and stands for election as controller, in this order. Lives on the store's loop.
  *
  * <p>A broker starts in three steps. It must know its cluster's id before it claims its log directories; it must know
- * the topics' settings before it opens their logs, since retention and compaction delete by them; and it must have
+ * the topics' settings before it opens their logs, since retention and compaction depend on them; and it must have
  * opened the logs before it registers.
  */
 public final class BrokerLifecycle {
@@ -62,7 +62,9 @@ public final class BrokerLifecycle {
         this.random = random;
     }
 
-    /** Reports each failed authentication and each step that the store denies, which is still repeated. On the loop. */
+    /**
+     * Reports each failed authentication and each step that the store denies; the broker keeps retrying. On the loop.
+     */
     public void listenToDenials(Consumer<String> listener) {
         onDenied = listener;
     }
@@ -97,8 +99,8 @@ public final class BrokerLifecycle {
     /**
      * Joins the cluster, and again in each later session. Any thread may call, once the settings are known.
      *
-     * @param onRegistered receives each new registration of this broker, on the loop, before the election; or, instead
-     *     of the first, that another broker has the same id
+     * @param onRegistered receives each new registration of this broker, on the loop, before the election; the first
+     *     outcome is an error if another broker has the same id
      */
     public void join(
             BrokerRegistrar registrar, Controller controller, Consumer<Outcome<BrokerRegistration>> onRegistered) {
@@ -196,7 +198,7 @@ public final class BrokerLifecycle {
     /**
      * Runs {@code next} if the step succeeded, repeats the step later if it failed, and stops when the session ended.
      */
-    private void afterStep(int current, Outcome<?> outcome, Runnable again, Runnable next) {
+    private void afterStep(int current, Outcome<?> outcome, Runnable retry, Runnable next) {
         if (current != session) {
             return;
         } else if (outcome.isDone()) {
@@ -209,7 +211,7 @@ public final class BrokerLifecycle {
         LOG.warn("cannot join the cluster yet, tries again: {}", outcome);
         loop.schedule(RETRY_MS, () -> {
             if (current == session) {
-                again.run();
+                retry.run();
             }
         });
     }

@@ -31,7 +31,10 @@ public final class ChangeNotifications implements Feed {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifications.class);
     private static final long LIFETIME_MS = 15 * 60 * 1_000;
 
-    /** More are deleted before their time: ZooKeeper closes the connection rather than list a megabyte of names. */
+    /**
+     * Notifications beyond this number are deleted early: ZooKeeper closes the connection rather than list a megabyte
+     * of names.
+     */
     private static final int MAX_KEPT = 30_000;
 
     private final MetadataStore store;
@@ -47,21 +50,21 @@ public final class ChangeNotifications implements Feed {
 
     private int session;
 
-    /** How often the connection was back in the life of a session. */
-    private int returns;
+    /** Counts the reconnections to the store. */
+    private int reconnects;
 
     /**
      * Whether everything is being read: notifications wait until then, or older data could replace newer data.
      */
     private boolean starting;
 
-    /** Whether a watch is set that did not run yet. */
+    /** Whether a watch is pending. */
     private boolean watched;
 
     /** Whether there may be unread notifications. */
     private boolean behind;
 
-    /** Whether old notifications are being looked for. */
+    /** Whether a search for expired notifications is running. */
     private boolean deleting;
 
     /**
@@ -110,18 +113,17 @@ public final class ChangeNotifications implements Feed {
 
     @Override
     public void resume() {
-        returns++;
+        reconnects++;
         catchUp();
     }
 
     /**
-     * A read has failed. The failure of a read that was sent without a connection may be known only when the connection
-     * is back: nothing else would repeat it then.
+     * Retries a failed read if the store has reconnected since: {@link #resume} has then run too early to retry it.
      *
-     * @param sent {@link #returns} when the read was sent
+     * @param reconnectsAtSend {@link #reconnects} when the read was sent
      */
-    private void onFailed(int sent) {
-        if (sent != returns) {
+    private void onFailed(int reconnectsAtSend) {
+        if (reconnectsAtSend != reconnects) {
             catchUp();
         }
     }
@@ -130,13 +132,13 @@ public final class ChangeNotifications implements Feed {
     private void catchUp() {
         if (behind && !starting) {
             behind = false;
-            int sent = returns;
+            int reconnectsAtSend = reconnects;
             list(names -> {
                 if (names.isDone()) {
                     onNotifications(names.value());
                 } else {
                     behind = true;
-                    onFailed(sent);
+                    onFailed(reconnectsAtSend);
                 }
             });
         }
@@ -168,13 +170,13 @@ public final class ChangeNotifications implements Feed {
     private void onNotifications(List<String> names) {
         Map<Boolean, List<String>> bySeen = names.stream().sorted().collect(Collectors.partitioningBy(seen::contains));
         seen = new HashSet<>(names);
-        int sent = returns;
+        int reconnectsAtSend = reconnects;
         for (String name : bySeen.getOrDefault(false, List.of())) {
             store.read(directory + "/" + name, outcome -> {
                 if (outcome.isDone()) {
                     outcome.value().ifPresent(node -> onNotification(name, node));
                 } else {
-                    onUnread(name, outcome, sent);
+                    onUnread(name, outcome, reconnectsAtSend);
                 }
             });
         }
@@ -189,20 +191,20 @@ public final class ChangeNotifications implements Feed {
         }
     }
 
-    private void onUnread(String name, Outcome<?> refusal, int sent) {
+    private void onUnread(String name, Outcome<?> refusal, int reconnectsAtSend) {
         LOG.warn("reads the change {}/{} after the reconnection: {}", directory, name, refusal);
         seen.remove(name);
         behind = true;
-        onFailed(sent);
+        onFailed(reconnectsAtSend);
     }
 
     private void onNotification(String name, StoredNode node) {
         newestMs = Math.max(newestMs, node.createdMs());
-        int sent = returns;
+        int reconnectsAtSend = reconnects;
         try {
             readChanged.accept(node.data(), outcome -> {
                 if (!outcome.isDone()) {
-                    onUnread(name, outcome, sent);
+                    onUnread(name, outcome, reconnectsAtSend);
                 }
             });
         } catch (MalformedNodeException e) {

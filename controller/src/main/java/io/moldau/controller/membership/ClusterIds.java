@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Reads the id of the cluster that a store belongs to, and creates that of a new one. */
+/** Reads the id of the cluster that a store belongs to, or creates it for a new cluster. */
 public final class ClusterIds {
 
     private ClusterIds() {}

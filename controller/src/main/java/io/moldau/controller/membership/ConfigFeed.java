@@ -33,14 +33,14 @@ public final class ConfigFeed implements Feed {
     private final Listener listener;
     private final ChangeNotifications notifications;
 
-    /** The entities that had settings at the last read: each session checks whether they still have. */
+    /** The entities that had settings at the last read: each session checks whether they still do. */
     private final Set<ConfigEntity> known = new HashSet<>();
 
     /** Entities whose settings could not be read; there may be no notification for them. */
     private final Set<ConfigEntity> unread = new HashSet<>();
 
-    /** How often the connection was back in the life of a session. */
-    private int returns;
+    /** Counts the reconnections to the store. */
+    private int reconnects;
 
     /** Receives settings, on the store's loop. */
     @FunctionalInterface
@@ -64,7 +64,7 @@ public final class ConfigFeed implements Feed {
 
     @Override
     public void resume() {
-        returns++;
+        reconnects++;
         notifications.resume();
         repeatReads();
     }
@@ -95,12 +95,12 @@ public final class ConfigFeed implements Feed {
      *     after the reconnection
      */
     public void refresh(ConfigEntity entity, Runnable done) {
-        int sent = returns;
+        int reconnectsAtSend = reconnects;
         read(List.of(entity), outcome -> {
             if (!outcome.isDone()) {
                 LOG.warn("cannot read the settings of {} yet: {}", entity.path(), outcome);
                 unread.add(entity);
-                if (sent != returns) {
+                if (reconnectsAtSend != reconnects) {
                     // The connection is back already.
                     repeatReads();
                 }

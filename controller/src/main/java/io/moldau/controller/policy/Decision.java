@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What follows from an event: the writes to the store, the changes of the image once these are committed, and the
+ * The result of handling an event: the writes to the store, the changes of the image once these are committed, and the
  * answer.
  *
  * @param ops in an order such that any prefix of them leaves the store in a state that a new controller can complete
- * @param leftovers nodes without further use, deleted after {@code ops}, each in a transaction of its own: another
+ * @param leftovers obsolete nodes, deleted after {@code ops}, each in a transaction of its own: another
  *     broker may have deleted it before
  * @param answer for the sender of the event
  */

@@ -34,8 +34,8 @@ public final class IsrChange {
     }
 
     /**
-     * Answers each request by itself, in their order. All of them are rejected when their sender is not registered with
-     * this epoch: other leaders may have been elected since it was.
+     * Answers each request separately, in order. All of them are rejected when their sender is not registered with
+     * this epoch: other leaders may have been elected in the meantime.
      */
     public static Decision<Result<List<IsrChangeResult>>> decide(
             ClusterImage image, int brokerId, long brokerEpoch, List<IsrChangeRequest> requests) {
@@ -53,7 +53,7 @@ public final class IsrChange {
     }
 
     /**
-     * Takes into the image what leaders wrote to the store themselves, where that is newer, and deletes their
+     * Applies the newer ISRs that leaders wrote directly to the store, and deletes their
      * notifications.
      */
     public static Decision<Boolean> adopt(

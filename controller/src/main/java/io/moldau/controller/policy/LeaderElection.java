@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
-/** Elects a partition's leader: the first live replica that is in sync. Others only where losing records is allowed. */
+/**
+ * Elects a partition's leader: the first live replica that is in sync. Only an unclean election chooses another
+ * replica.
+ */
 final class LeaderElection {
 
     private LeaderElection() {}

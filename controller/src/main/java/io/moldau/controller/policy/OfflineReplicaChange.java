@@ -31,7 +31,7 @@ public final class OfflineReplicaChange {
      * Elects other leaders for replicas that are offline now. The answer holds those that were online before.
      *
      * @param broker as registered when it answered
-     * @param failed the replicas that it answered a storage error for
+     * @param failed the replicas for which it returned a storage error
      * @param working the replicas that it serves
      */
     public static Decision<List<TopicPartition>> decide(

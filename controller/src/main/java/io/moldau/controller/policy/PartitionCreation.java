@@ -31,7 +31,7 @@ public final class PartitionCreation {
     }
 
     /**
-     * Answers each request by itself, in their order. A result holds the topic's name.
+     * Answers each request separately, in order. A result holds the topic's name.
      *
      * @param validateOnly check everything and write nothing
      */
@@ -109,7 +109,7 @@ public final class PartitionCreation {
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "the partitions of this topic have " + replicationFactor(topic) + " replicas each");
         }
-        return Assignments.problemOf(request.assignments(), image)
+        return ReplicaPlacement.problemOf(request.assignments(), image)
                 .map(problem -> new Rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem));
     }
 

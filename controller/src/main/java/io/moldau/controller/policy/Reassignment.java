@@ -55,7 +55,7 @@ public final class Reassignment {
         return reassignment.decide(results);
     }
 
-    /** Completes those of the reassignments whose target replicas are all in sync. */
+    /** Completes the reassignments whose target replicas are all in sync. */
     public static Decision<Boolean> complete(ClusterImage image, Collection<TopicPartition> running) {
         Reassignment reassignment = new Reassignment(image);
         running.stream().filter(key -> isComplete(image, key)).forEach(reassignment::complete);

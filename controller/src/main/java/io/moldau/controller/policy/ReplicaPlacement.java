@@ -1,11 +1,13 @@
 package io.moldau.controller.policy;
 
 import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.cluster.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -102,5 +104,26 @@ public final class ReplicaPlacement {
 
     private static String rack(BrokerRegistration broker) {
         return Objects.requireNonNull(broker.rack());
+    }
+
+    /** Why a manual replica assignment is invalid; empty if it is valid. */
+    static Optional<String> problemOf(Collection<List<Integer>> partitions, ClusterImage image) {
+        int replicationFactor = partitions.iterator().next().size();
+        for (List<Integer> replicas : partitions) {
+            if (replicas.isEmpty()) {
+                return Optional.of("a partition needs at least one replica");
+            } else if (replicas.size() != replicationFactor) {
+                return Optional.of("all partitions need the same number of replicas");
+            } else if (new HashSet<>(replicas).size() != replicas.size()) {
+                return Optional.of("brokers " + replicas + " name one broker twice");
+            }
+            Optional<Integer> unknown =
+                    replicas.stream().filter(id -> !image.isLive(id)).findFirst();
+            if (unknown.isPresent()) {
+                return Optional.of("broker " + unknown.get() + " is not alive; these are: "
+                        + image.brokers().keySet());
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -24,7 +24,7 @@ public record Result<T>(@Nullable T value, @Nullable Rejection rejection) {
         return rejection == null ? ErrorCode.NONE : rejection.error();
     }
 
-    /** The reason of the rejection, for people; null when there was none. */
+    /** The error message; null unless the item was rejected. */
     public @Nullable String message() {
         return rejection == null ? null : rejection.message();
     }

@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 /** Decides on new topics: checks the requests, places replicas and elects the first leaders. */
 public final class TopicCreation {
 
-    /** More in one request is probably a mistake, and would block the controller for long. */
+    /** More in one request is probably a mistake, and would block the controller for a long time. */
     static final int MAX_PARTITIONS_PER_REQUEST = 100_000;
 
     private final ClusterImage image;
@@ -45,7 +45,7 @@ public final class TopicCreation {
     }
 
     /**
-     * Answers each request by itself, in their order. A result holds the topic as created, or as it would be.
+     * Answers each request separately, in order. A result holds the topic as created, or as it would be.
      *
      * @param validateOnly check everything and write nothing
      */
@@ -135,7 +135,7 @@ public final class TopicCreation {
                         "partitions are numbered from 0 without gaps; " + partition + " is missing");
             }
         }
-        return Assignments.problemOf(new TreeMap<>(assignments).values(), image)
+        return ReplicaPlacement.problemOf(new TreeMap<>(assignments).values(), image)
                 .map(problem -> new Rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem));
     }
 

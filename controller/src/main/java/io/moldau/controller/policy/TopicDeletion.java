@@ -26,7 +26,7 @@ public final class TopicDeletion {
 
     private TopicDeletion() {}
 
-    /** Marks topics for deletion; a result holds the topic's name. A topic that is already marked is no error. */
+    /** Marks topics for deletion; a result holds the topic's name. A topic that is already marked is not an error. */
     public static Decision<List<Result<String>>> request(ClusterImage image, List<TopicReference> topics) {
         Decision.Builder builder = new Decision.Builder();
         List<Result<String>> results = new ArrayList<>(topics.size());

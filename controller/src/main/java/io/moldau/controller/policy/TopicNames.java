@@ -5,7 +5,7 @@ import java.util.Optional;
 /** The rules for topic names. */
 public final class TopicNames {
 
-    /** A directory is named by topic and partition, and file systems end names at 255 bytes. */
+    /** A directory is named by topic and partition, and file systems limit names to 255 bytes. */
     public static final int MAX_LENGTH = 249;
 
     private TopicNames() {}

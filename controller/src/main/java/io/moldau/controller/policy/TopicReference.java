@@ -4,10 +4,10 @@ import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.wire.Uuid;
 
 /**
- * The topic that a client means.
+ * A topic as a request identifies it.
  *
- * @param id {@link Uuid#ZERO} when the client knows only the name; otherwise a later topic of the same name is another
- *     one
+ * @param id {@link Uuid#ZERO} when the client knows only the name; otherwise a later topic of the same name does not
+ *     match
  */
 public record TopicReference(String name, Uuid id) {
 

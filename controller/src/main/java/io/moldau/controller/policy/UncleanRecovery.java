@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides on partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
  * records. Once all of them are back, the replica with the longest log becomes the leader (KIP-966, strategy
- * "Balanced"): it has every committed record that any of them still has. The other replicas are waited for as well, but
- * not forever.
+ * "Balanced"): it has every committed record that any of them still has. The controller also waits for the other
+ * replicas, but not forever.
  */
 public final class UncleanRecovery {
 
@@ -71,10 +71,10 @@ public final class UncleanRecovery {
     }
 
     /**
-     * Elects leaders for those of the partitions of which all logs are known. The answer holds the new leaders.
+     * Elects leaders for the partitions whose log ends are all known. The answer holds the new leaders.
      *
      * @param logs of each broker that has answered
-     * @param hasWaited whether a partition has waited long enough for replicas that may not have been in sync last
+     * @param hasWaited whether a partition has waited long enough for replicas outside its last known ISR
      */
     public static Decision<Map<TopicPartition, Integer>> decide(
             ClusterImage image,
@@ -102,8 +102,8 @@ public final class UncleanRecovery {
     }
 
     /**
-     * The live replicas of a partition without an in-sync replica, the preferred leader first; none while one of those
-     * that were in sync last is missing. The others count as well: they may still have what these have lost.
+     * The live replicas of a partition without an in-sync replica, the preferred leader first; none while a member of
+     * the last known ISR is missing. Other replicas count as well: they may still have records that the ISR has lost.
      */
     private static List<Integer> replicasToCompare(ClusterImage image, String topic, PartitionImage partition) {
         if (lastInSync(partition).isEmpty()) {
@@ -116,7 +116,7 @@ public final class UncleanRecovery {
         return present.containsAll(lastInSync(partition)) ? present : List.of();
     }
 
-    /** The replicas that were in sync last; empty if one still is, or the partition has a leader. */
+    /** The last known ISR; empty if a replica is still in sync, or the partition has a leader. */
     private static List<Integer> lastInSync(PartitionImage partition) {
         LeaderAndIsr now = partition.leadership();
         return now == null || now.hasLeader() || !now.isr().isEmpty()
@@ -128,7 +128,7 @@ public final class UncleanRecovery {
 
     /**
      * Whether no replica is missing. After a power cut the controller may see the sessions of the brokers end one after
-     * the other: replicas have then left the ISR that had all committed records at the end.
+     * the other: it then removes replicas from the ISR although they have all committed records.
      */
     private static boolean isComplete(ClusterImage image, PartitionImage partition) {
         return partition.replicas().stream().allMatch(image::isLive);
@@ -141,8 +141,8 @@ public final class UncleanRecovery {
     /**
      * The replica with the longest log; empty while a log is unknown.
      *
-     * <p>The high watermark stays while the ISR is smaller than {@code min.insync.replicas}. Earlier committed records
-     * may then be on replicas that had left the ISR before, so that every replica has to be there.
+     * <p>The high watermark does not advance while the ISR is smaller than {@code min.insync.replicas}. Earlier
+     * committed records may then be on replicas that had left the ISR before, so every replica must be live.
      */
     private static Optional<Integer> longest(
             ClusterImage image,

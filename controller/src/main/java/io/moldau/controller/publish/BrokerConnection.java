@@ -20,17 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One registration of another broker as the controller talks to it: a connection that is kept open even when there is
- * nothing to send, because its end is the first sign that the broker has ended, and one request at a time. A request
- * without a response is sent again, which does no harm: by the epochs a broker recognises what it knows already. On the
- * controller's loop.
+ * The controller's connection to one broker, for one broker epoch. It stays open while idle, because a disconnect is
+ * the first sign that the broker has died. It sends one request at a time and resends unanswered ones, which is safe:
+ * the broker recognises duplicates by their epochs. On the controller's loop.
  */
 final class BrokerConnection implements ReconnectingChannel.Listener {
 
     /** How soon the next attempt follows one that failed. */
     static final long RETRY_MS = 100;
 
-    /** How soon a request is repeated that the broker's ACLs have denied. */
+    /** The retry backoff for a request that the broker's ACLs have denied. */
     static final long DENIED_RETRY_MS = 1_000;
 
     private static final long NANOS_PER_MICRO = 1_000;
@@ -42,7 +41,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
     private final Clock clock;
     private final Loop loop;
     private final Consumer<BrokerRegistration> onRefused;
-    private final ChannelMetrics.Requests counted;
+    private final ChannelMetrics.Requests metrics;
     private final Outbox outbox = new Outbox();
     private final ReconnectingChannel channel;
     private boolean busy;
@@ -54,13 +53,13 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
             HostPort address,
             Dialer dialer,
             Consumer<BrokerRegistration> onRefused,
-            ChannelMetrics.Requests counted) {
+            ChannelMetrics.Requests metrics) {
         this.broker = broker;
         this.requestTimeoutMs = dialer.options().requestTimeoutMs();
         this.clock = dialer.clock();
         this.loop = dialer.loop();
         this.onRefused = onRefused;
-        this.counted = counted;
+        this.metrics = metrics;
         this.channel = new ReconnectingChannel(
                 "broker " + broker.id(), () -> address, dialer, failures -> failures == 0 ? 0 : RETRY_MS, this);
         channel.open();
@@ -75,7 +74,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         sendNext();
     }
 
-    /** Whatever is not answered yet never will be. */
+    /** Closes the connection; the callbacks of pending requests never run. */
     void close() {
         closed = true;
         channel.close();
@@ -83,10 +82,10 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
 
     private void sendNext() {
         PendingRequest pending = busy || !channel.canSend() ? null : outbox.next();
-        counted.setWaiting(outbox.size());
+        metrics.setWaiting(outbox.size());
         if (pending != null) {
             busy = true;
-            channel.send(Call.of(pending.request(), ApiMessage.class, requestTimeoutMs, new Delivery(pending)));
+            channel.send(Call.of(pending.request(), ApiMessage.class, requestTimeoutMs, new ResponseHandler(pending)));
         }
     }
 
@@ -107,13 +106,13 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         }
     }
 
-    /** One request under way. */
-    private final class Delivery implements RpcCallback<ApiMessage> {
+    /** One request in flight. */
+    private final class ResponseHandler implements RpcCallback<ApiMessage> {
 
         private final PendingRequest pending;
         private final long waitedNs;
 
-        Delivery(PendingRequest pending) {
+        ResponseHandler(PendingRequest pending) {
             this.pending = pending;
             this.waitedNs = clock.nanos() - pending.sinceNs();
         }
@@ -121,12 +120,12 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         @Override
         public void onResponse(ApiMessage response, int version) {
             if (isDenied(response)) {
-                repeatLater();
+                retryLater();
                 return;
             }
             busy = false;
             if (!closed) {
-                counted.queueing().record(waitedNs / NANOS_PER_MICRO);
+                metrics.queueing().record(waitedNs / NANOS_PER_MICRO);
                 pending.answer(response);
                 sendNext();
             }
@@ -139,13 +138,13 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
         }
 
         /** Later requests carry only later changes: without this one, the broker would keep old roles for good. */
-        private void repeatLater() {
+        private void retryLater() {
             LOG.warn(
                     "broker {} denies {}; the controller's principal needs ClusterAction on the cluster",
                     broker.id(),
                     pending.request().apiKey().apiName());
             outbox.putBack(pending);
-            counted.setWaiting(outbox.size());
+            metrics.setWaiting(outbox.size());
             loop.schedule(DENIED_RETRY_MS, () -> {
                 busy = false;
                 sendNext();
@@ -160,7 +159,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
             }
             if (failure.retriable()) {
                 outbox.putBack(pending);
-                counted.setWaiting(outbox.size());
+                metrics.setWaiting(outbox.size());
             } else {
                 LOG.error("a request to broker {} failed: {}", broker.id(), failure);
                 sendNext();

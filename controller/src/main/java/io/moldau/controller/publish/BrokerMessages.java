@@ -50,22 +50,22 @@ final class BrokerMessages {
         Map<Integer, LeaderAndIsrLiveLeader> leaders = new TreeMap<>();
         for (TopicPartition key : partitions) {
             PartitionImage partition = partition(key);
-            LeaderAndIsr led = leadership(partition);
+            LeaderAndIsr state = leadership(partition);
             byTopic.computeIfAbsent(key.topic(), t -> new ArrayList<>())
                     .add(LeaderAndIsrPartitionState.builder()
                             .partitionIndex(key.partition())
-                            .controllerEpoch(led.controllerEpoch())
-                            .leader(led.leader())
-                            .leaderEpoch(led.leaderEpoch())
-                            .isr(led.isr())
-                            .partitionEpoch(led.partitionEpoch())
+                            .controllerEpoch(state.controllerEpoch())
+                            .leader(state.leader())
+                            .leaderEpoch(state.leaderEpoch())
+                            .isr(state.isr())
+                            .partitionEpoch(state.partitionEpoch())
                             .replicas(partition.replicas())
                             .addingReplicas(partition.assignment().adding())
                             .removingReplicas(partition.assignment().removing())
-                            .isNew(fresh.contains(key) || isJoining(to, partition, led))
-                            .leaderRecoveryState(led.recoveryState().id())
+                            .isNew(fresh.contains(key) || isJoining(to, partition, state))
+                            .leaderRecoveryState(state.recoveryState().id())
                             .build());
-            BrokerRegistration leader = image.brokers().get(led.leader());
+            BrokerRegistration leader = image.brokers().get(state.leader());
             if (leader != null) {
                 leader.endpoint(brokerListener)
                         .ifPresent(endpoint -> leaders.put(
@@ -96,9 +96,9 @@ final class BrokerMessages {
      * Whether a running reassignment adds this replica and it was never in sync: then the broker may create its log
      * even if a log directory failed.
      */
-    private static boolean isJoining(BrokerRegistration broker, PartitionImage partition, LeaderAndIsr led) {
+    private static boolean isJoining(BrokerRegistration broker, PartitionImage partition, LeaderAndIsr state) {
         return partition.assignment().adding().contains(broker.id())
-                && !led.isr().contains(broker.id());
+                && !state.isr().contains(broker.id());
     }
 
     /** The live brokers, the controller, and the state of some partitions. */
@@ -177,15 +177,15 @@ final class BrokerMessages {
 
     private UpdateMetadataPartitionState metadataState(TopicPartition key, boolean deleting) {
         PartitionImage partition = partition(key);
-        LeaderAndIsr led = leadership(partition);
+        LeaderAndIsr state = leadership(partition);
         IntPredicate canServe = image.canServe(key.topic(), key.partition());
         return UpdateMetadataPartitionState.builder()
                 .partitionIndex(key.partition())
-                .controllerEpoch(led.controllerEpoch())
-                .leader(deleting ? DURING_DELETE : led.leader())
-                .leaderEpoch(deleting ? DURING_DELETE : led.leaderEpoch())
-                .isr(led.isr())
-                .zkVersion(led.partitionEpoch())
+                .controllerEpoch(state.controllerEpoch())
+                .leader(deleting ? DURING_DELETE : state.leader())
+                .leaderEpoch(deleting ? DURING_DELETE : state.leaderEpoch())
+                .isr(state.isr())
+                .zkVersion(state.partitionEpoch())
                 .replicas(partition.replicas())
                 .offlineReplicas(partition.replicas().stream()
                         .filter(replica -> !canServe.test(replica))

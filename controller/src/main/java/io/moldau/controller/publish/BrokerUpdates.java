@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A new broker first receives UpdateMetadata for all partitions, since it answers clients from then on, and then
  *       LeaderAndIsr for all its replicas.
  *   <li>An ISR change that the leader proposed needs UpdateMetadata only.
- *   <li>A broker that is no replica of a partition any more receives StopReplica with deletion for it.
+ *   <li>A broker that is no longer a replica of a partition receives StopReplica with deletion for it.
  *   <li>A broker with a failed log directory receives LeaderAndIsr for all its replicas, and answers which of them are
  *       offline. All brokers then receive UpdateMetadata for these.
  *   <li>A broker in controlled shutdown receives StopReplica for all partitions that it does not lead, so that it stops

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** What the controller counts of its requests to other brokers. The controller's loop counts; any thread reads. */
+/** The metrics of the controller's requests to other brokers. The controller's loop writes; any thread reads. */
 public final class ChannelMetrics {
 
     /** The requests to one registration of a broker. */
@@ -37,7 +37,7 @@ public final class ChannelMetrics {
         return Collections.unmodifiableMap(brokers);
     }
 
-    /** Begins at 0 for another registration of a broker. */
+    /** Creates fresh metrics for a newly registered broker. */
     public Requests open(int brokerId) {
         Requests requests = new Requests();
         brokers.put(brokerId, requests);

@@ -22,7 +22,7 @@ final class Outbox {
     /**
      * A request and the callbacks that wait for its response.
      *
-     * @param sinceNs since when it waits; if it was merged, since when the first of all waits
+     * @param sinceNs when it was queued; for a merged request, when the oldest one was
      */
     record PendingRequest(ApiMessage request, long sinceNs, List<Consumer<ApiMessage>> onResponse) {
 
@@ -46,7 +46,7 @@ final class Outbox {
         return waiting.poll();
     }
 
-    /** Puts a request back that got no response. */
+    /** Requeues an unanswered request at the front. */
     void putBack(PendingRequest request) {
         waiting.addFirst(request);
     }

@@ -107,11 +107,11 @@ public final class Publisher {
             ClusterImage image,
             BrokerRegistration broker,
             Collection<TopicPartition> partitions,
-            Consumer<DescribeLogEndsResponse> answered) {
+            Consumer<DescribeLogEndsResponse> callback) {
         channel.send(
                 broker.id(),
                 new BrokerMessages(image, brokerListener).describeLogEnds(broker, partitions),
-                response -> answered.accept((DescribeLogEndsResponse) response));
+                response -> callback.accept((DescribeLogEndsResponse) response));
     }
 
     /** A broker that knows a newer controller answers with an error; this controller finds out by itself. */

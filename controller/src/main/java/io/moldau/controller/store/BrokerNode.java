@@ -33,11 +33,11 @@ public record BrokerNode(
     private static final String TRANSACTIONS = "moldau_transactions";
 
     /**
-     * The version of the transactions' protocol that the broker knows (KIP-890). Kafka has no such field in this mode.
+     * The transaction version that the broker knows (KIP-890). Kafka has no such field in this mode.
      */
     private static final String TRANSACTION_VERSION = "moldau_transaction_version";
 
-    private static final int PRESENT_TRANSACTION_VERSION = 2;
+    private static final int CURRENT_TRANSACTION_VERSION = 2;
 
     private static final Pattern ENDPOINT = Pattern.compile("^(.*)://\\[?([0-9a-zA-Z\\-%._:]*)\\]?:(-?[0-9]+)$");
 
@@ -75,7 +75,7 @@ public record BrokerNode(
         root.put("jmx_port", jmxPort).put("timestamp", Long.toString(timestampMs));
         // Kafka 3.9 knows no features in this mode, and its controllers refuse brokers with any.
         root.putObject("features");
-        root.put(TRANSACTION_VERSION, PRESENT_TRANSACTION_VERSION);
+        root.put(TRANSACTION_VERSION, CURRENT_TRANSACTION_VERSION);
         if (lostWrites) {
             root.put(LOST_WRITES, true);
         }
@@ -117,7 +117,7 @@ public record BrokerNode(
                 .asBoolean(true);
     }
 
-    /** The version of the transactions' protocol that the broker with this registration knows; 0 for a Kafka broker. */
+    /** The transaction version that the broker with this registration knows; 0 for a Kafka broker. */
     public static int transactionVersion(StoredNode node) {
         return Json.parse("registration of a broker", node.data())
                 .path(TRANSACTION_VERSION)

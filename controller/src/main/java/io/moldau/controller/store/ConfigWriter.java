@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 /** Changes the settings of one entity and notifies every broker, in one transaction. Any broker may do so. */
 public final class ConfigWriter {
 
-    /** How often a change is tried when another broker was faster each time. */
+    /** The maximum number of attempts for a change that keeps losing races with other brokers. */
     private static final int MAX_ATTEMPTS = 10;
 
     private final MetadataStore store;
@@ -87,7 +87,7 @@ public final class ConfigWriter {
 
     /**
      * Deletes a node without settings and children, then its parents likewise: clients come and go, and their nodes
-     * must not accumulate. A node that stays after a failure means the same as none.
+     * must not accumulate. A failure is harmless: an empty node is equivalent to a missing one.
      */
     private void deleteIfEmpty(ConfigEntity entity) {
         String path = StorePaths.config(entity);

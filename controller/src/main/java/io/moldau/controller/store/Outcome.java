@@ -68,7 +68,7 @@ public sealed interface Outcome<T> {
     }
 
     /**
-     * The same error as the outcome of another request that depended on this one.
+     * This failure with another result type, to pass on to the caller.
      *
      * @throws IllegalStateException if this request succeeded
      */

@@ -14,14 +14,14 @@ public final class ReassignmentNode {
     /** The target replicas of each partition, the preferred leader first. */
     public static Map<TopicPartition, List<Integer>> decode(byte[] data) {
         String what = "reassignment";
-        Map<TopicPartition, List<Integer>> wanted = new LinkedHashMap<>();
+        Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
         for (JsonNode partition : Json.parse(what, data).path("partitions")) {
-            wanted.put(
+            targets.put(
                     new TopicPartition(
                             Json.requiredText(what, partition, "topic"),
                             Json.requiredInt(what, partition, "partition")),
                     Json.intList(what, partition.path("replicas")));
         }
-        return wanted;
+        return targets;
     }
 }

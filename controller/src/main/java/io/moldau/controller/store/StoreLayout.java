@@ -15,12 +15,12 @@ public final class StoreLayout {
         this.done = done;
     }
 
-    /** Creates those that do not exist; {@code done} receives true. */
+    /** Creates the missing parent nodes; {@code done} receives true. */
     public static void create(MetadataStore store, Consumer<Outcome<Boolean>> done) {
         create(store, StorePaths.PERSISTENT, done);
     }
 
-    /** The same for the nodes of an optional feature: at least one path, parents first. */
+    /** Creates the missing nodes of an optional feature: at least one path, parents first. */
     public static void create(MetadataStore store, List<String> paths, Consumer<Outcome<Boolean>> done) {
         StoreLayout layout = new StoreLayout(paths.size(), done);
         // Without waiting for each: the store handles requests in order, so that parents come first.

@@ -3,7 +3,7 @@ package io.moldau.controller.store;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
 
-/** The metrics of the connection to the store. The store's loop counts; any thread reads. */
+/** The metrics of the connection to the store. The store's loop writes; any thread reads. */
 public final class StoreMetrics {
 
     /** What has happened to the session. */
@@ -19,7 +19,7 @@ public final class StoreMetrics {
     private final Counters<SessionCount> sessions = new Counters<>(SessionCount.class);
     private volatile boolean connected;
 
-    /** From each request until its answer, in microseconds. */
+    /** The request latencies, in microseconds. */
     public Distribution latencies() {
         return latencies;
     }

@@ -61,7 +61,7 @@ public record TopicNode(@Nullable Uuid id, Map<Integer, Assignment> assignments)
     }
 
     /**
-     * The same numbers as {@link StorePaths#numbers} finds below the topic: any other would be created again and again.
+     * Accepts only what {@link StorePaths#numbers} accepts: the controller would keep recreating any other partition.
      */
     private static int partitionNumber(String what, String key) {
         List<Integer> number = StorePaths.numbers(List.of(key));

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A consumer as a member of its group. A transactional producer sends it with the offsets that it commits, so that the
  * group's coordinator refuses those of a consumer that is no longer a member (KIP-447).
  *
- * @param generationId −1 for a consumer whose partitions are assigned by hand
+ * @param generationId −1 for a consumer whose partitions are assigned manually
  * @param memberId empty for such a consumer
  * @param groupInstanceId of a static member, or null
  */

@@ -19,8 +19,8 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     /**
      * Groups partitions as requests name them.
      *
-     * @param content what the request says of a partition
-     * @return by topic, sorted; those of a topic keep their order
+     * @param content builds the request's entry for a partition
+     * @return the entries by topic, sorted by name; within a topic they keep their order
      */
     public static <T> SortedMap<String, List<T>> byTopic(
             Collection<TopicPartition> partitions, Function<TopicPartition, T> content) {

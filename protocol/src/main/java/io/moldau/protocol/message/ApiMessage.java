@@ -9,7 +9,7 @@ public interface ApiMessage extends Message {
 
     ApiKey apiKey();
 
-    /** Passes on every error code in the message, NONE included: of the whole, and of each part that has its own. */
+    /** Passes on every error code in the message, NONE included: the top-level code and all nested ones. */
     default void errorCodes(IntConsumer each) {}
 
     /** How long the broker mutes the connection after this response (KIP-219); 0 if the message has no such field. */

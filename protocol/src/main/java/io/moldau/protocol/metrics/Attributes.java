@@ -13,7 +13,7 @@ public final class Attributes {
     private final Clock clock;
     private final Map<String, Supplier<Object>> values = new ConcurrentSkipListMap<>();
 
-    /** Without attributes. */
+    /** Creates an MBean without attributes. */
     public Attributes(Clock clock) {
         this.clock = clock;
     }
@@ -35,12 +35,12 @@ public final class Attributes {
         return value(countName, () -> (double) count.getAsLong()).value(rateName, () -> rate(window.added()) * seconds);
     }
 
-    /** Adds a count and its rate, under the names that most of Kafka's have. */
+    /** Adds a count and its rate as {@code <name>-total} and {@code <name>-rate}. */
     public Attributes rate(String name, LongSupplier count) {
         return rate(name + "-total", name + "-rate", count);
     }
 
-    /** Adds the recent rate per second of a count that may have begun earlier, multiplied with {@code scale}. */
+    /** Adds the recent rate per second of a count that may have begun earlier, multiplied by {@code scale}. */
     public Attributes perSecond(String name, LongSupplier count, double scale) {
         long before = count.getAsLong();
         Window window = new Window(clock, () -> new long[] {count.getAsLong() - before});
@@ -63,7 +63,7 @@ public final class Attributes {
     /**
      * Adds the average and the maximum of recent values, NaN if there are none.
      *
-     * @param scale what the values are multiplied with
+     * @param scale the factor applied to the values
      */
     public Attributes recent(String averageName, String maximumName, Distribution all, double scale) {
         Window window = window(all);
@@ -86,7 +86,7 @@ public final class Attributes {
         });
     }
 
-    /** Adds the average and the maximum of recent values, under the names that most of Kafka's have. */
+    /** Adds the average and the maximum of recent values as {@code <name>-avg} and {@code <name>-max}. */
     public Attributes recent(String name, Distribution all, double scale) {
         return recent(name + "-avg", name + "-max", all, scale);
     }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metrics of one client, by the names that the MBeans of Kafka's clients have. They are MBeans from {@link #show}
+ * The metrics of one client, under Kafka's MBean names. They are registered from {@link #show}
  * until {@link #close}. Any thread.
  */
 public final class ClientMetrics implements AutoCloseable {
@@ -29,7 +29,7 @@ public final class ClientMetrics implements AutoCloseable {
     private final String clientId;
     private final Clock clock;
     private final ConcurrentMap<String, Attributes> beans = new ConcurrentHashMap<>();
-    private final Set<String> shown = ConcurrentHashMap.newKeySet();
+    private final Set<String> registeredNames = ConcurrentHashMap.newKeySet();
     private volatile @Nullable MBeanServer server;
 
     /**
@@ -50,7 +50,7 @@ public final class ClientMetrics implements AutoCloseable {
      * One MBean, to add attributes to; a new one on the first call.
      *
      * @param type without the kind of client: {@code metrics}, {@code topic-metrics}
-     * @param tags keys and values in turn, after that of the client
+     * @param tags alternating keys and values, which follow the client-id tag
      */
     public Attributes of(String type, String... tags) {
         return named(BeanName.of(BeanName.of(domain() + ":type=" + kind + "-" + type, "client-id", clientId), tags));
@@ -66,10 +66,10 @@ public final class ClientMetrics implements AutoCloseable {
     public void remove(String type, String... tags) {
         String name = BeanName.of(BeanName.of(domain() + ":type=" + kind + "-" + type, "client-id", clientId), tags);
         beans.remove(name);
-        hide(name);
+        unregister(name);
     }
 
-    /** The current values, by the names of MBeans and attributes. */
+    /** The current values, by MBean name and attribute. */
     public Map<String, Map<String, Object>> values() {
         Map<String, Map<String, Object>> values = new TreeMap<>();
         beans.forEach((name, attributes) -> values.put(name, attributes.values()));
@@ -90,12 +90,12 @@ public final class ClientMetrics implements AutoCloseable {
     }
 
     private void show(String name, Attributes attributes) {
-        MBeanServer known = server;
-        if (known != null && shown.add(name)) {
+        MBeanServer currentServer = server;
+        if (currentServer != null && registeredNames.add(name)) {
             try {
-                known.registerMBean(new AttributesBean(attributes::values), new ObjectName(name));
+                currentServer.registerMBean(new AttributesBean(attributes::values), new ObjectName(name));
             } catch (InstanceAlreadyExistsException e) {
-                shown.remove(name);
+                registeredNames.remove(name);
                 LOG.warn("{} shows another client with the same client.id", name);
             } catch (JMException e) {
                 LOG.warn("{} is not shown: {}", name, e.toString());
@@ -103,11 +103,11 @@ public final class ClientMetrics implements AutoCloseable {
         }
     }
 
-    private void hide(String name) {
-        MBeanServer known = server;
-        if (known != null && shown.remove(name)) {
+    private void unregister(String name) {
+        MBeanServer currentServer = server;
+        if (currentServer != null && registeredNames.remove(name)) {
             try {
-                known.unregisterMBean(new ObjectName(name));
+                currentServer.unregisterMBean(new ObjectName(name));
             } catch (JMException e) {
                 LOG.warn("{} is still shown: {}", name, e.toString());
             }
@@ -117,7 +117,7 @@ public final class ClientMetrics implements AutoCloseable {
     /** Removes the MBeans. */
     @Override
     public void close() {
-        beans.keySet().forEach(this::hide);
+        beans.keySet().forEach(this::unregister);
         server = null;
     }
 }

@@ -19,7 +19,7 @@ public final class Counters<K extends Enum<K>> {
         this(keys, null);
     }
 
-    /** Counters of a part: whatever is added to them is added to those of the whole as well. */
+    /** Counters that also add every amount to {@code total}. */
     public Counters(Class<K> keys, @Nullable Counters<K> total) {
         this.counts = Stream.generate(LongAdder::new)
                 .limit(keys.getEnumConstants().length)

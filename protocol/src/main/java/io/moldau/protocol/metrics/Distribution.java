@@ -34,16 +34,16 @@ public final class Distribution {
      * @param value below 0 counts as 0: clocks differ between threads
      */
     public void record(long value) {
-        long counted = Math.min(Math.max(value, 0), LARGEST);
-        int index = FIRST_BUCKET + bucketOf(counted);
+        long clamped = Math.min(Math.max(value, 0), LARGEST);
+        int index = FIRST_BUCKET + bucketOf(clamped);
         AtomicLongArray current = table;
         if (index >= current.length()) {
             current = grow(current, index);
         }
         current.setOpaque(index, current.getPlain(index) + 1);
-        current.setOpaque(SUM, current.getPlain(SUM) + counted);
-        if (counted > current.getPlain(MAX)) {
-            current.setOpaque(MAX, counted);
+        current.setOpaque(SUM, current.getPlain(SUM) + clamped);
+        if (clamped > current.getPlain(MAX)) {
+            current.setOpaque(MAX, clamped);
         }
     }
 

@@ -4,8 +4,8 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.function.Supplier;
 
 /**
- * The recent growth of counters: since half a minute ago, or since the reading before that if the last one is
- * older. Costs nothing between readings. Any thread.
+ * The recent growth of counters: the difference from an earlier reading, which is replaced at most every 30 seconds.
+ * Costs nothing between readings. Any thread.
  */
 @SuppressWarnings("ArrayRecordComponent") // the records are never compared
 final class Window {
@@ -18,10 +18,10 @@ final class Window {
 
     private record Sample(long atNs, long[] counts) {}
 
-    /** The sample that is compared with, and the one that takes its place. */
+    /** The baseline sample and its successor. */
     private record Samples(Sample base, Sample next) {}
 
-    /** What was added to each count in how many seconds. */
+    /** The increase of each count, and the length of the interval. */
     record Added(double seconds, long[] counts) {}
 
     /** @param counts only grow, from 0 */

@@ -24,7 +24,7 @@ public final class BatchValidator {
     /** Limit on the decompressed records of a batch whose keys are checked; a larger batch is refused. */
     private static final int MAX_KEYED_BYTES = 64 << 20;
 
-    /** The same limit if only the largest timestamp is needed: for a larger batch it is the first record's. */
+    /** The limit if only the max timestamp is needed; a larger batch gets the timestamp of its first record. */
     private static final int MAX_TIMED_BYTES = 8 << 20;
 
     /** Limit on the list of invalid records, as a batch may contain millions. */

@@ -1,5 +1,7 @@
 package io.moldau.protocol.record;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -9,6 +11,8 @@ import java.util.Arrays;
  * InvalidBatchException} with a given defect, which bounds the memory that a decompression bomb can use.
  */
 final class GrowingBytes extends OutputStream {
+    private static final int READ_STEP_BYTES = 4 * 1024;
+
     private final int maxBytes;
     private final BatchDefect whenFull;
     private byte[] array;
@@ -27,14 +31,6 @@ final class GrowingBytes extends OutputStream {
 
     int size() {
         return size;
-    }
-
-    int capacity() {
-        return array.length;
-    }
-
-    int maxBytes() {
-        return maxBytes;
     }
 
     /** Drops the bytes from {@code size} on, or includes bytes that were written into {@link #array()} directly. */
@@ -114,5 +110,28 @@ final class GrowingBytes extends OutputStream {
     /** The written bytes, not copied. */
     ByteBuffer toBuffer() {
         return ByteBuffer.wrap(array, 0, size);
+    }
+
+    /** Appends all that the stream has left; throws {@link InvalidBatchException} if that is more than fits. */
+    void writeAll(InputStream in) throws IOException {
+        while (true) {
+            int room = array.length - size;
+            if (room == 0 && size < maxBytes) {
+                ensureRoom(Math.min(READ_STEP_BYTES, maxBytes - size));
+                room = array.length - size;
+            }
+            if (room == 0) {
+                int beyond = in.read();
+                if (beyond >= 0) {
+                    ensureRoom(1);
+                }
+                return;
+            }
+            int count = in.read(array, size, room);
+            if (count < 0) {
+                return;
+            }
+            setSize(size + count);
+        }
     }
 }

@@ -25,7 +25,7 @@ final class GzipCodec implements Codec {
     @Override
     public void decompress(byte[] source, int from, int count, GrowingBytes out) throws IOException {
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(source, from, count), BUFFER_BYTES)) {
-            Streams.drain(in, out);
+            out.writeAll(in);
         }
     }
 

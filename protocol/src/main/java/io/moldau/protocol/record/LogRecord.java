@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * of the batch's buffer, so a caller that keeps a record longer than that buffer must copy them.
  *
  * @param timestamp milliseconds since the epoch, or {@link RecordBatch#NO_TIMESTAMP}
- * @param value null for a tombstone; an empty value is no tombstone
+ * @param value null for a tombstone; an empty value is not a tombstone
  */
 public record LogRecord(
         long offset,

@@ -85,7 +85,7 @@ final class Lz4Codec implements Codec {
     @Override
     public void decompress(byte[] source, int from, int count, GrowingBytes out) throws IOException {
         try (LZ4FrameInputStream in = new LZ4FrameInputStream(new ByteArrayInputStream(source, from, count))) {
-            Streams.drain(in, out);
+            out.writeAll(in);
         }
     }
 

@@ -109,7 +109,7 @@ public final class RecordBatchBuilder {
         if (count == 0) {
             throw new IllegalStateException("a batch needs a record");
         }
-        ByteBuffer buffer = finished(codecs);
+        ByteBuffer buffer = encodeRecords(codecs);
         buffer.putLong(RecordBatch.BASE_OFFSET_AT, 0);
         buffer.putInt(RecordBatch.LENGTH_AT, buffer.limit() - RecordBatch.LENGTH_OVERHEAD);
         buffer.putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, RecordBatch.NO_PARTITION_LEADER_EPOCH);
@@ -123,7 +123,7 @@ public final class RecordBatchBuilder {
         return buffer;
     }
 
-    private ByteBuffer finished(Codecs codecs) {
+    private ByteBuffer encodeRecords(Codecs codecs) {
         uncompressedBytes = bytes.size();
         if (compression.type() == CompressionType.NONE) {
             return bytes.toBuffer();

@@ -38,7 +38,7 @@ final class ZstdCodec implements Codec {
         try (ZstdInputStreamNoFinalizer in = new ZstdInputStreamNoFinalizer(
                 new ByteArrayInputStream(source, from, count), RecyclingBufferPool.INSTANCE)) {
             in.setLongMax(MAX_WINDOW_LOG);
-            Streams.drain(in, out);
+            out.writeAll(in);
         }
     }
 

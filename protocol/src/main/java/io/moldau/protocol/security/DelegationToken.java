@@ -25,7 +25,10 @@ public record DelegationToken(
         return Math.min(expiryMs, maxMs) < nowMs;
     }
 
-    /** Whether a principal may renew and expire the token. With ZooKeeper, Kafka does not let the requester. */
+    /**
+     * Whether a principal may renew and expire the token. As in Kafka's ZooKeeper mode, the requester has no such
+     * right.
+     */
     public boolean isRenewableBy(Principal principal) {
         return owner.equals(principal) || renewers.contains(principal);
     }

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a broker stores of a user's password (RFC 5802, section 3). No holder changes the arrays. */
+/** What a broker stores of a user's password (RFC 5802, section 3). Callers must not change the arrays. */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and toString must not show the keys
 public record ScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, int iterations) {
 

@@ -52,7 +52,10 @@ public enum ScramMechanism {
         return "SCRAM-SHA-" + bits;
     }
 
-    /** SaltedPassword; takes milliseconds. Like Kafka, it does not normalise the password. The salt is not empty. */
+    /**
+     * Derives the SaltedPassword of the RFC; takes milliseconds. Like Kafka, it does not normalise the password. The
+     * salt is not empty.
+     */
     public byte[] saltedPassword(String password, byte[] salt, int iterations) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
@@ -69,7 +72,7 @@ public enum ScramMechanism {
                 salt, hash(clientKey(saltedPassword)), hmac(saltedPassword, "Server Key"), iterations);
     }
 
-    /** ClientKey. */
+    /** Derives the ClientKey of the RFC. */
     public byte[] clientKey(byte[] saltedPassword) {
         return hmac(saltedPassword, "Client Key");
     }
@@ -85,7 +88,7 @@ public enum ScramMechanism {
         }
     }
 
-    /** H. */
+    /** The hash function H of the RFC. */
     public byte[] hash(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-" + bits).digest(bytes);

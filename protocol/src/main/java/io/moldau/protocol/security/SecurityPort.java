@@ -14,12 +14,15 @@ public interface SecurityPort extends StoreReader {
      */
     Map<String, ServerMechanism> serverMechanisms(Settings broker, String listener, ScramCredentials credentials);
 
-    /** The same for the mechanism with which a broker authenticates at this listener of other brokers. */
+    /**
+     * The mechanism with which a broker authenticates to other brokers on this listener. Blocks and throws like {@link
+     * #serverMechanisms}.
+     */
     ClientMechanism interBrokerMechanism(Settings broker, String listener);
 
-    /** New threads for work that computes; they leave cores to the loops, and end when they are idle. */
+    /** New threads for CPU-bound work; they leave cores to the loops, and end when they are idle. */
     Background computingThreads(String name);
 
-    /** New threads for work that waits; they end when they are idle. */
+    /** New threads for blocking I/O; they end when they are idle. */
     Background waitingThreads(String name);
 }

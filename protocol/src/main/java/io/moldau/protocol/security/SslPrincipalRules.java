@@ -26,7 +26,7 @@ public final class SslPrincipalRules {
     private final List<Function<String, Optional<String>>> rules = new ArrayList<>();
 
     /**
-     * Parses rules that commas separate: {@code DEFAULT}, or {@code RULE:pattern/replacement/} and L or U for the case.
+     * Parses comma-separated rules: {@code DEFAULT}, or {@code RULE:pattern/replacement/} and L or U for the case.
      *
      * @throws ConfigException if one is malformed
      */
@@ -74,7 +74,7 @@ public final class SslPrincipalRules {
     }
 
     /**
-     * The user by the first rule that matches the subject in the form of RFC 2253; empty if none does, or if the
+     * The user from the first rule that matches the subject in the form of RFC 2253; empty if none does, or if the
      * subject is too long for a rule.
      */
     public Optional<Principal> map(X500Principal subject) {

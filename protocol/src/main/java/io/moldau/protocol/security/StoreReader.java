@@ -2,7 +2,7 @@ package io.moldau.protocol.security;
 
 import java.io.IOException;
 
-/** Reads the files of TLS. Safe from any thread. */
+/** Reads key store and trust store files. Safe from any thread. */
 @FunctionalInterface
 public interface StoreReader {
     /** The content of a key store or trust store. Blocks. */

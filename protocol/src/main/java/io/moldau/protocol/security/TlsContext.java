@@ -71,7 +71,7 @@ public final class TlsContext {
         return new TlsContext(config, read(config.keyStore(), files), read(config.trustStore(), files));
     }
 
-    /** Like {@link #load} with the stores of {@code changed}; returns this context if they hold the same. */
+    /** Like {@link #load} with the stores of {@code changed}; returns this context if their content is unchanged. */
     public TlsContext reload(SslConfig changed, StoreReader files) {
         SslConfig next = config.withStoresOf(changed);
         byte[] keys = read(next.keyStore(), files);

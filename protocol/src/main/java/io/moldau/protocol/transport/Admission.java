@@ -1,7 +1,7 @@
 package io.moldau.protocol.transport;
 
 /**
- * What the limits on the rate of connections decide about a new one.
+ * Whether the connection rate limits admit a new connection, and the delay that they impose.
  *
  * @param delayMs if the connection is admitted, how long its listener accepts no further one; otherwise how long the
  *     connection stays open, unread

@@ -21,7 +21,7 @@ public interface Transport {
      *
      * @param host a name or address of this machine; empty for all of them
      * @param port 0 picks a free one, see {@link Listener#port}
-     * @param backlog most connections that the kernel queues
+     * @param backlog maximum connections that the kernel queues
      * @throws java.io.UncheckedIOException when the address cannot be bound
      */
     Listener listen(String host, int port, int backlog, ConnectionOptions options, Acceptor acceptor);

@@ -45,7 +45,7 @@ public final class WireReader {
         return end - index;
     }
 
-    /** How many elements all lists had together that were read so far. */
+    /** The total number of list elements read so far. */
     public int elementCount() {
         return elementCount;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedSecret implements AuthenticationProvider {
     static final String SCHEME = "moldau";
-    /** By address: of the private servers that this process runs, or that a command has found. */
+    /** The secrets, by address, of the private servers that this process runs, or that a command has found. */
     private static final Map<String, String> SECRETS = new ConcurrentHashMap<>();
 
     /** Makes the scheme known to the servers that start from now on. */

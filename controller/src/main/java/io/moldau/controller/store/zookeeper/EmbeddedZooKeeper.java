@@ -131,7 +131,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
             EmbeddedSecret.remember(address(), secret);
             lines.add(secret);
         }
-        // A new file: another user may still have the one of a server open that was not private.
+        // A new file: another user may still have the file of an earlier, non-private server open.
         Files.move(
                 Files.write(Files.createTempFile(directory, ACCESS, null), lines),
                 directory.resolve(ACCESS),

@@ -47,9 +47,10 @@ public final class ZkEnsemble {
     }
 
     /**
-     * By a broker's settings, ZooKeeper's system properties and the JAAS configuration of the process. Blocks.
+     * Configures access from a broker's settings, ZooKeeper's system properties and the JAAS configuration of the
+     * process. Blocks.
      *
-     * @throws ConfigException if a store or the login fails, or ACLs are wanted without an identity
+     * @throws ConfigException if a key store or the login fails, or ACLs are wanted without an identity
      */
     public static ZkEnsemble ofBroker(ZkAddress address, Settings settings) {
         if (EmbeddedSecret.of(address) != null) {
@@ -66,8 +67,8 @@ public final class ZkEnsemble {
     }
 
     /**
-     * The same for a command. Like Kafka's tools it sets ACLs whenever it has an identity, unless its settings say
-     * otherwise.
+     * Configures access for a command-line tool. Like Kafka's tools it sets ACLs whenever it has an identity, unless
+     * its settings say otherwise.
      *
      * @param jaasFile null for the JAAS configuration of the process
      */

@@ -23,7 +23,7 @@ final class ZkLogin extends Configuration {
     private static final String SECTION = "MoldauZooKeeperClient";
     private static final String DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
     private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
-    /** Each only passes on a name and a password. Kafka's are not on the class path. */
+    /** Login modules that only supply a name and a password. Kafka's are not on the class path. */
     private static final Set<String> WITH_PASSWORD = Set.of(
             DIGEST,
             "org.apache.kafka.common.security.plain.PlainLoginModule",

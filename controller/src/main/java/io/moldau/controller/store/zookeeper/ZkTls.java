@@ -69,7 +69,7 @@ final class ZkTls {
         return addresses;
     }
 
-    /** ZooKeeper's names by Kafka's, both without the prefix. */
+    /** Maps Kafka's key names to ZooKeeper's, both without the prefix. */
     private static Map<String, String> names() {
         Map<String, String> names = new HashMap<>(Map.of(
                 "protocol",

@@ -68,7 +68,7 @@ final class HostileFrames {
     }
 
     private void write(Struct struct) {
-        for (Field field : struct.placed(version)) {
+        for (Field field : struct.untagged(version)) {
             if (field.type() instanceof StructOf && field.nullable().contains(version)) {
                 out.writeByte(1);
             }

@@ -58,7 +58,7 @@ final class RandomMessages {
 
     private Object build(Struct struct, Class<?> type) throws ReflectiveOperationException {
         Object builder = type.getMethod("builder").invoke(null);
-        for (Field field : Stream.concat(struct.placed(version).stream(), struct.tagged(version).stream())
+        for (Field field : Stream.concat(struct.untagged(version).stream(), struct.tagged(version).stream())
                 .toList()) {
             boolean keepDefault = field.isTagged() && random.nextBoolean();
             if (!keepDefault) {

@@ -37,7 +37,7 @@ record CodecContext(MessageSchema message, Layouts layouts, int version) {
 
     private int minBytes(Struct struct) {
         int bytes = isFlexible() ? 1 : 0;
-        for (Field field : struct.placed(version)) {
+        for (Field field : struct.untagged(version)) {
             boolean marked = field.type() instanceof StructOf && isNullable(field);
             bytes += marked ? 1 : minBytes(field.type());
         }
@@ -58,7 +58,7 @@ record CodecContext(MessageSchema message, Layouts layouts, int version) {
             return -1;
         }
         int bytes = isFlexible() ? 1 : 0;
-        for (Field field : struct.placed(version)) {
+        for (Field field : struct.untagged(version)) {
             int fixed = field.type() instanceof ArrayOf || isNullable(field) ? -1 : fixedBytes(field.type());
             if (fixed < 0) {
                 return -1;

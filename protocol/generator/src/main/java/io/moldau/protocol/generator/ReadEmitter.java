@@ -21,7 +21,7 @@ final class ReadEmitter {
         int version = context.version();
         out.blank();
         out.line("private static $ $(WireReader in) {", struct.name(), context.method("read", struct.name()));
-        for (Field field : struct.placed(version)) {
+        for (Field field : struct.untagged(version)) {
             out.line("$ $ = $;", JavaTypes.declared(field), field.name(), value(field));
         }
         if (context.isFlexible()) {

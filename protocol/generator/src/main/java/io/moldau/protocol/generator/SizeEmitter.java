@@ -24,7 +24,7 @@ final class SizeEmitter {
         List<Field> tagged = struct.tagged(context.version());
         int constant = 0;
         List<String> variable = new ArrayList<>();
-        for (Field field : struct.placed(context.version())) {
+        for (Field field : struct.untagged(context.version())) {
             int fixed = field.type() instanceof ArrayOf || context.isNullable(field)
                     ? -1
                     : context.fixedBytes(field.type());

@@ -7,7 +7,7 @@ import java.util.List;
 public record Struct(String name, List<Field> fields) {
 
     /** The untagged fields of this version. */
-    public List<Field> placed(int version) {
+    public List<Field> untagged(int version) {
         return fields.stream()
                 .filter(field -> !field.isTagged() && field.versions().contains(version))
                 .toList();

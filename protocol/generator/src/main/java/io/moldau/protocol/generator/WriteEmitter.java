@@ -33,7 +33,7 @@ final class WriteEmitter {
                 refuse("this." + field.name() + " == null", struct, field, group);
             }
         }
-        struct.placed(version).forEach(this::writeValue);
+        struct.untagged(version).forEach(this::writeValue);
         if (context.isFlexible()) {
             writeTags(struct.tagged(version));
         }

@@ -25,7 +25,7 @@ public final class BackgroundThreads implements Background, AutoCloseable {
     /**
      * @param name prefix of the threads' names
      * @param count number of threads, at least 1
-     * @param queueCapacity most tasks that wait for a thread, at least 1
+     * @param queueCapacity maximum tasks that wait for a thread, at least 1
      */
     public BackgroundThreads(String name, int count, int queueCapacity) {
         this.threads = new ThreadPoolExecutor(

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * and time. Messages name the key, since a URL may contain a secret. Safe from any thread.
  */
 final class ProviderUrl {
-    /** A system property: the URLs that settings may name, with commas (CVE-2025-27817). Unset, it allows all. */
+    /** A system property: the comma-separated URLs that settings may name (CVE-2025-27817). Unset, it allows all. */
     static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
     private static final int MAX_BYTES = 1024 * 1024;
@@ -110,7 +110,7 @@ final class ProviderUrl {
         }
     }
 
-    /** The answer to a form; not for files. */
+    /** Posts a form and returns the response; not for files. */
     String post(String form, String authorization) throws AuthenticationException, IOException {
         return send(HttpRequest.newBuilder(url)
                 .header("Authorization", authorization)

@@ -32,10 +32,13 @@ final class Refreshed<T> {
         T load() throws AuthenticationException, IOException;
     }
 
-    /** A value with two times of the wall clock. After a failed refresh it stays in use until it expires. */
+    /**
+     * A value with its refresh and expiry times, by the wall clock. After a failed refresh it stays in use until it
+     * expires.
+     */
     record Expiring<T>(T value, long refreshMs, long expiresMs) {}
 
-    /** The wait after a failed load doubles from the first to the second. */
+    /** The wait after a failed load doubles from {@code backoffMs} up to {@code maxBackoffMs}. */
     record Retries(long backoffMs, long maxBackoffMs) {
         static Retries of(Settings settings, String prefix) {
             return new Retries(
@@ -63,12 +66,12 @@ final class Refreshed<T> {
         this.clock = clock;
     }
 
-    /** The value; without one that is valid, throws what the last load has thrown. Blocks. */
+    /** Returns the value, or rethrows the last load's failure if there is no valid one. Blocks. */
     T get() throws AuthenticationException, IOException {
         return get(false);
     }
 
-    /** The same; {@code isSuspect} refreshes the value early, at a limited rate. */
+    /** Like {@link #get()}; {@code isSuspect} refreshes the value early, at a limited rate. */
     T get(boolean isSuspect) throws AuthenticationException, IOException {
         Expiring<T> valid;
         CompletableFuture<T> load;

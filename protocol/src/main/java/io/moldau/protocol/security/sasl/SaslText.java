@@ -7,7 +7,7 @@ import io.moldau.protocol.security.AuthenticationException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
-/** The text that mechanisms have in common: of their messages, and of their refusals. */
+/** Text decoding and error messages that the mechanisms share. */
 final class SaslText {
     private SaslText() {}
 
@@ -52,7 +52,7 @@ final class SaslText {
         return new AuthenticationException("Authentication failed: " + reason);
     }
 
-    /** The same with a detail for the log alone, which may contain the peer's text. */
+    /** A refusal with a detail for the log alone, which may contain the peer's text. */
     static AuthenticationException failure(String reason, String detail) {
         return new AuthenticationException(
                 "Authentication failed: " + reason, new AuthenticationException(LogSafe.safe(detail)));

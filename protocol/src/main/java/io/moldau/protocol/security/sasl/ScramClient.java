@@ -11,7 +11,9 @@ import java.security.MessageDigest;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of SCRAM (RFC 5802). It completes only with a broker that proves to have the user's credential. */
+/**
+ * The client's end of SCRAM (RFC 5802). It completes only with a broker that proves that it has the user's credential.
+ */
 final class ScramClient implements ClientMechanism {
     /** Bounds the work that a broker can demand. Credentials written directly to ZooKeeper may exceed 16,384. */
     private static final int MAX_ITERATIONS = 100_000;

@@ -31,7 +31,7 @@ final class ScramMessage {
         return attribute.substring(2);
     }
 
-    /** The same for a value in Base64; not empty. */
+    /** Like {@link #text}, but decodes the value from Base64; not empty. */
     byte[] bytes(int position, char name) throws AuthenticationException {
         try {
             return Base64.getDecoder().decode(text(position, name));

@@ -50,7 +50,7 @@ public final class BrokerClient {
                 new Events());
     }
 
-    /** Passes the reason of each failed authentication to {@code listener}. */
+    /** Passes the reason for each failed authentication to {@code listener}. */
     void onAuthenticationFailure(Consumer<String> listener) {
         onRefused = listener;
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the connections of a client carry, to one broker or to all. One loop counts; any thread reads. */
+/** The metrics of a client's connections to one broker or to all. One loop writes; any thread reads. */
 public final class CallMetrics {
 
     private static final double MILLIS = 1e-3;
@@ -30,13 +30,13 @@ public final class CallMetrics {
     private final Distribution throttleTimesMs = new Distribution();
     private final ConcurrentMap<ApiKey, Distribution> apis = new ConcurrentHashMap<>();
 
-    /** Of all connections. */
+    /** Creates the totals for all connections. */
     public CallMetrics() {
         this.total = null;
         this.counts = new Counters<>(Count.class);
     }
 
-    /** Of the connections to one broker, which count for {@code total} as well. */
+    /** Creates the metrics for one broker, which add to {@code total} as well. */
     CallMetrics(CallMetrics total) {
         this.total = total;
         this.counts = new Counters<>(Count.class, total.counts);
@@ -70,17 +70,17 @@ public final class CallMetrics {
         }
     }
 
-    /** How long the brokers took to answer requests of one API, in microseconds; only of all connections together. */
+    /** How long the brokers took to answer requests of one API, in microseconds; recorded in the totals only. */
     public Distribution latencies(ApiKey api) {
         return apis.computeIfAbsent(api, any -> new Distribution());
     }
 
-    /** The delays that responses named; only of all connections together. */
+    /** The throttle times in responses; recorded in the totals only. */
     public Distribution throttleTimesMs() {
         return throttleTimesMs;
     }
 
-    /** Adds what Kafka's clients show of a broker. */
+    /** Adds the per-broker attributes of Kafka's clients. */
     Attributes describe(Attributes broker) {
         return broker.rate("request", () -> counts.get(Count.REQUESTS))
                 .rate("response", () -> counts.get(Count.RESPONSES))
@@ -90,7 +90,7 @@ public final class CallMetrics {
                 .recent("request-latency", latencies, MILLIS);
     }
 
-    /** Adds what Kafka's clients show of all brokers together. */
+    /** Adds the client-wide attributes of Kafka's clients. */
     void describeAll(Attributes client) {
         describe(client)
                 .value("connection-count", () -> (double) (counts.get(Count.OPENED) - counts.get(Count.CLOSED)))

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one client of a cluster runs on: a producer, a consumer or an administrator.
+ * The loop, clock and transport of one producer, consumer or admin client.
  *
  * @param loop owns the client's state; other clients may share it
  * @param random used on the loop only
@@ -70,7 +70,7 @@ public record ClientRuntime(
         return newClient(config, autoCreateTopics, new ClientMetrics("admin-client", config.clientId(), clock));
     }
 
-    /** The same, with its connections in the client's metrics. */
+    /** A client of the configured cluster that reports its connections in {@code metrics}. */
     public ClusterClient newClient(ClientConfig config, boolean autoCreateTopics, ClientMetrics metrics) {
         return new ClusterClient(config, autoCreateTopics, transport, loop, clock, random, metrics, security);
     }
@@ -81,8 +81,8 @@ public record ClientRuntime(
     }
 
     /**
-     * Runs a client's last tasks, each in a turn of the loop of its own, and waits for them; not on the loop. A loop
-     * that does not respond within {@code timeout}, because of a callback of the user's for instance, runs them later.
+     * Runs a client's last tasks, each in its own loop iteration, and waits for them; not on the loop. A loop
+     * that does not respond within {@code timeout}, because of a user's callback for instance, runs them later.
      */
     public void runLast(List<Runnable> tasks, Duration timeout) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);

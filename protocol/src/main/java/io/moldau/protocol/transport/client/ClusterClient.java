@@ -78,7 +78,7 @@ public final class ClusterClient {
                 ClientSecurity.PLAINTEXT);
     }
 
-    /** @param metrics get the brokers that this client talks to */
+    /** @param metrics receives the metrics of each broker that this client connects to */
     ClusterClient(
             ClientConfig config,
             boolean autoCreateTopics,
@@ -124,7 +124,7 @@ public final class ClusterClient {
                 this::update);
     }
 
-    /** @param node the number of the connections in the metrics */
+    /** @param node the node id in the metrics */
     private BrokerClient connect(int node, HostPort address) {
         CallMetrics calls = nodes.computeIfAbsent(node, any -> {
             CallMetrics added = new CallMetrics(dialer.calls());
@@ -136,12 +136,12 @@ public final class ClusterClient {
         return client;
     }
 
-    /** What all connections carry. */
+    /** The metrics of all connections. */
     public CallMetrics calls() {
         return dialer.calls();
     }
 
-    /** What the brokers can do together, as they said when the connections were opened. */
+    /** The features that all brokers support, from their ApiVersions responses. */
     public ClusterFeatures features() {
         return dialer.features();
     }
@@ -161,7 +161,7 @@ public final class ClusterClient {
         listeners.add(listener);
     }
 
-    /** Passes the reason of each failed authentication to this one listener, on the loop. The client keeps trying. */
+    /** Passes the reason for each failed authentication to this one listener, on the loop. The client keeps trying. */
     public void onAuthenticationFailure(Consumer<String> listener) {
         onRefused = listener;
     }

@@ -4,7 +4,7 @@ import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
 
 /**
- * What every broker of a cluster can do, as far as a client knows: each broker says it when a connection opens
+ * The features that all brokers support, as far as a client knows: each broker reports them when a connection opens
  * (KIP-584). On the client's loop.
  */
 public final class ClusterFeatures {
@@ -21,7 +21,7 @@ public final class ClusterFeatures {
     private long epoch = -1;
     private int transactionVersion;
 
-    /** Takes what a broker says, unless another has said something later. */
+    /** Applies a broker's features, unless another broker has reported newer ones. */
     void learn(ApiVersionsResponse response) {
         if (response.finalizedFeaturesEpoch() > epoch) {
             epoch = response.finalizedFeaturesEpoch();
@@ -38,7 +38,7 @@ public final class ClusterFeatures {
         return transactionVersion >= EPOCH_PER_TRANSACTION;
     }
 
-    /** Notes that a broker cannot do what the others said: it has joined since. That holds until one says more. */
+    /** Disables the feature because a broker without it has joined, until a broker reports newer features. */
     public void withdraw() {
         transactionVersion = 0;
     }

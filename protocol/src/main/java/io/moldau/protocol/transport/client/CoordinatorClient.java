@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CoordinatorClient {
 
-    /** What is coordinated. */
+    /** The type of coordinator. */
     public enum Kind {
         GROUP(0, "group"),
         TRANSACTION(1, "transactional id");
@@ -47,7 +47,7 @@ public final class CoordinatorClient {
         /** The coordinator responded; the response may hold errors. */
         void onResponse(R response, int version);
 
-        /** There is no response; {@code error} says whether repeating the request may help. */
+        /** There is no response; {@code error} says whether retrying the request may help. */
         void onFailure(ErrorCode error);
     }
 
@@ -73,7 +73,7 @@ public final class CoordinatorClient {
         }
     }
 
-    /** The first version that knows other kinds than groups. */
+    /** The first version that supports transaction coordinators. */
     private static final int KINDS_FROM = 1;
 
     /** The first version that names any number of keys. */

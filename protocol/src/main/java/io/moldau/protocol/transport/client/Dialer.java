@@ -8,8 +8,8 @@ import io.moldau.protocol.transport.Transport;
  * The dependencies of a client's connections.
  *
  * @param loop owns the connections, which may be used on that loop only
- * @param calls counts what the connections carry
- * @param features learns what the brokers say
+ * @param calls the metrics of the connections
+ * @param features receives the features that brokers report
  */
 public record Dialer(
         Transport transport, Clock clock, Loop loop, RpcOptions options, CallMetrics calls, ClusterFeatures features) {
@@ -19,7 +19,7 @@ public record Dialer(
         this(transport, clock, loop, options, new CallMetrics(), new ClusterFeatures());
     }
 
-    /** The same for other connections, which are counted by themselves. */
+    /** A copy whose connections report to {@code metrics}. */
     Dialer countedBy(CallMetrics metrics) {
         return new Dialer(transport, clock, loop, options, metrics, features);
     }

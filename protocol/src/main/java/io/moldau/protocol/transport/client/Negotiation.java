@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * What a client says on one connection before its calls: it requests the versions that the broker supports, then it
+ * Prepares a connection for calls: the client requests the versions that the broker supports, then it
  * authenticates, and does that again before its session ends (KIP-368). On the connection's loop only.
  *
  * <p>The version of the first request is unknown, too: the client starts with its highest, and repeats the request in a
@@ -33,7 +33,10 @@ final class Negotiation {
     /** From this version of SaslHandshake on, the messages of a mechanism travel in requests (KIP-152). */
     private static final int HANDSHAKE_VERSION = 1;
 
-    /** The rest is for a request that waits at the broker behind a slow one. */
+    /**
+     * The client re-authenticates after this share of its session, which leaves time for a request that waits at the
+     * broker behind a slow one.
+     */
     private static final double USED_SHARE_OF_SESSION = 0.75;
 
     /** Kafka refuses more than one re-authentication in a second. */
@@ -126,7 +129,7 @@ final class Negotiation {
         }
     }
 
-    /** @param sessionMs as the broker has last named it; 0 for a session without an end */
+    /** @param sessionMs the session lifetime in the broker's last response; 0 for unlimited */
     private void evaluate(
             ClientSecurity.Sasl sasl, ClientMechanism.Exchange exchange, byte[] challenge, long sessionMs) {
         sasl.logins().run(() -> exchange.evaluate(challenge), dialer.loop(), (message, error) -> {

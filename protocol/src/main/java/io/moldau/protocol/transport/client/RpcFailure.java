@@ -19,7 +19,7 @@ public record RpcFailure(
         DISCONNECTED,
         /** The broker supports no version of the request that the caller can use. The request was not sent. */
         UNSUPPORTED_VERSION,
-        /** The request has a value that its version cannot contain, such as a too long text. It was not sent. */
+        /** The request has a value that its version cannot contain, such as an overlong string. It was not sent. */
         INVALID_REQUEST,
         /** Too many calls wait for this broker. The request was not sent. */
         OVERLOADED,

@@ -9,7 +9,7 @@ import io.moldau.protocol.transport.ConnectionOptions;
  * @param clientId shown in brokers' logs and metrics
  * @param dialTimeoutMs limit for opening a connection to one address
  * @param requestTimeoutMs limit for a response, unless a call has a timeout of its own
- * @param maxInFlight most calls in flight on one connection, at least 1
+ * @param maxInFlight maximum calls in flight on one connection, at least 1
  */
 public record RpcOptions(
         String clientId,

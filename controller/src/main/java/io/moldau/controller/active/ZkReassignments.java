@@ -25,26 +25,26 @@ import org.slf4j.LoggerFactory;
  * controller carries them out like any other and deletes their node when all have completed, which is what these tools
  * wait for. Lives on the controller's loop.
  */
-final class WrittenReassignments {
+final class ZkReassignments {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WrittenReassignments.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ZkReassignments.class);
 
     private final EpochReads reads;
     private final Decisions decisions;
     private final Reassignments reassignments;
 
-    /** The latest that has begun and not completed, or null. */
-    private @Nullable Written running;
+    /** The latest reassignment in progress, or null. */
+    private @Nullable Plan running;
 
-    private record Written(int version, Set<TopicPartition> partitions) {}
+    private record Plan(int version, Set<TopicPartition> partitions) {}
 
-    WrittenReassignments(EpochReads reads, Decisions decisions, Reassignments reassignments) {
+    ZkReassignments(EpochReads reads, Decisions decisions, Reassignments reassignments) {
         this.reads = reads;
         this.decisions = decisions;
         this.reassignments = reassignments;
     }
 
-    /** Begins what the node holds now and after each change. */
+    /** Starts the reassignments in the node, now and after each change. */
     void watch() {
         reads.store()
                 .read(
@@ -79,14 +79,14 @@ final class WrittenReassignments {
                 LOG.warn("{}: not reassigned: {}", partition, result.message());
             }
         });
-        running = new Written(version, accepted);
+        running = new Plan(version, accepted);
         reassignments.track(accepted);
         advance(decisions.image());
     }
 
-    /** Deletes the node when all have completed. */
+    /** Deletes the node when all its reassignments have completed. */
     void advance(ClusterImage image) {
-        Written now = running;
+        Plan now = running;
         if (now != null && now.partitions().stream().noneMatch(key -> Reassignment.isRunning(image, key))) {
             running = null;
             delete(now.version());
