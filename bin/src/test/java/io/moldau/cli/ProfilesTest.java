@@ -15,6 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 class ProfilesTest {
 
@@ -76,6 +78,18 @@ class ProfilesTest {
         console.run(c -> new KafkaReplicaVerification(c, admins), "--broker-list", "a:1", "--command-config", file);
 
         assertThat(clients).hasSize(4).allMatch(settings -> "hunter2".equals(settings.get("ssl.key.password")));
+    }
+
+    @Test
+    void configNamesAFileUnlessItIsASettingOfATopic() {
+        CommandSpec list = CommandSpec.forAnnotatedObject(new ClusterOptions());
+        CommandSpec create = CommandSpec.forAnnotatedObject(new ClusterOptions())
+                .addOption(OptionSpec.builder("--config").build());
+
+        assertThat(ClusterOptions.expanded(List.of("--config=a=b", "--", "--config"), list))
+                .containsExactly("--command-config=a=b", "--", "--config");
+        assertThat(ClusterOptions.expanded(List.of("--config", "a=b", "--config", "file"), create))
+                .containsExactly("--config", "a=b", "--command-config", "file");
     }
 
     @Test

@@ -31,7 +31,7 @@ interface Cluster {
     void onMetadata(Runnable listener);
 
     /** Passes the reason for each failed authentication to {@code listener}. */
-    default void onAuthenticationFailure(Consumer<String> listener) {}
+    void onAuthenticationFailure(Consumer<String> listener);
 
     /** Sends batches, at most one for each partition, to their leader. */
     void produce(int leader, List<PartitionData> parts, Consumer<Outcome> done);

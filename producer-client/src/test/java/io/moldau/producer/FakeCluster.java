@@ -58,6 +58,7 @@ final class FakeCluster implements Cluster {
     int idRequests;
     boolean closed;
     private int inFlight;
+    private Consumer<String> onRefused = reason -> {};
     private Runnable listener = () -> {};
 
     FakeCluster(ManualLoop loop) {
@@ -116,6 +117,15 @@ final class FakeCluster implements Cluster {
     @Override
     public void onMetadata(Runnable newListener) {
         listener = newListener;
+    }
+
+    @Override
+    public void onAuthenticationFailure(Consumer<String> newListener) {
+        onRefused = newListener;
+    }
+
+    void refuseAuthentication(String reason) {
+        loop.execute(() -> onRefused.accept(reason));
     }
 
     @Override

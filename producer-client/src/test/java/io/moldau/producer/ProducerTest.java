@@ -348,6 +348,19 @@ class ProducerTest {
     }
 
     @Test
+    void aFailedAuthenticationFailsTheRecordsThatWaitForMetadata() {
+        Harness harness = new Harness("linger.ms", "0");
+        CompletableFuture<RecordMetadata> waiting = harness.producer.send(ProducerRecord.of("unknown", "k", "v"));
+        harness.scheduler.advance(10);
+
+        harness.cluster.refuseAuthentication("wrong password");
+
+        assertThat(harness.awaitFailure(waiting)).hasMessage("wrong password");
+        harness.await(harness.send("later"));
+        harness.assertNothingHeld();
+    }
+
+    @Test
     void aRecordForAMissingPartitionDelaysNoOther() {
         Harness harness = new Harness("linger.ms", "0");
         harness.await(harness.send("0"));

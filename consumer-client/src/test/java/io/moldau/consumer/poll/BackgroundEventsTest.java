@@ -1,6 +1,7 @@
 package io.moldau.consumer.poll;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.consumer.WakeupException;
 import io.moldau.consumer.group.GroupEvent;
@@ -14,6 +15,14 @@ class BackgroundEventsTest {
     private static final int COUNT = 20_000;
 
     private final BackgroundEvents events = new BackgroundEvents(SystemClock.INSTANCE);
+
+    @Test
+    void aFailedAuthenticationEndsOneWait() {
+        events.onAuthenticationFailure("wrong password");
+
+        assertThatThrownBy(() -> events.await(Long.MAX_VALUE)).hasMessageContaining("wrong password");
+        assertThat(events.await(0)).isNull();
+    }
 
     /** A wake-up may come between the arrival of an event and the return of the thread that waits for it. */
     @Test
