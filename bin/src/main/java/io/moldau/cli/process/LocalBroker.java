@@ -90,6 +90,10 @@ final class LocalBroker implements RunningBroker {
 
     /** Starts a broker and, when none is configured, a ZooKeeper beside its first log directory. */
     static LocalBroker start(BrokerConfig config) throws IOException {
+        if (config.network().listeners().stream()
+                .anyMatch(listener -> listener.security().hasTls())) {
+            CipherWarmUp.start();
+        }
         BrokerHttp http = BrokerHttp.open(config.http(), config.network().advertised());
         try {
             return start(config, http);

@@ -212,7 +212,16 @@ final class TlsConnection extends NettyConnection {
             if (isEnded()) {
                 bytes.release();
             } else {
-                context.fireChannelRead(bytes);
+                context.fireChannelRead(onHeap(bytes));
+            }
+        }
+
+        /** The JDK decrypts in place; outside the heap it copies each kilobyte there and back. */
+        private ByteBuf onHeap(ByteBuf bytes) {
+            try {
+                return allocator().heapBuffer(bytes.readableBytes()).writeBytes(bytes);
+            } finally {
+                bytes.release();
             }
         }
 
