@@ -13,6 +13,7 @@ import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTopic;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -86,7 +87,7 @@ final class GroupDeletions {
             return;
         }
         Set<String> subscribed = group == null ? Set.of() : group.generation().subscribedTopics();
-        List<GroupRecord> records = new ArrayList<>();
+        Set<GroupRecord> records = new LinkedHashSet<>();
         OffsetTable table = context.stored().offsets(id);
         for (OffsetDeleteRequestTopic topic : request.topics()) {
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
@@ -97,7 +98,7 @@ final class GroupDeletions {
             }
         }
         delete(
-                expiry.withGroup(id, records),
+                expiry.withGroup(id, new ArrayList<>(records)),
                 error -> reply.accept(answer(request, subscribed, GroupErrors.ofStoring(error))));
     }
 

@@ -21,6 +21,7 @@ import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Committed offsets: who may commit, and when offsets expire or are deleted. */
@@ -48,12 +49,15 @@ class OffsetsTest {
         }
     }
 
-    private ErrorCode deleteOffset(String topic, int partition) {
+    private ErrorCode deleteOffset(String topic, int... partitions) {
         Reply<OffsetDeleteResponse> reply = new Reply<>();
         OffsetDeleteRequest request = OffsetDeleteRequest.builder()
                 .groupId(GROUP)
-                .topics(List.of(
-                        new OffsetDeleteRequestTopic(topic, List.of(new OffsetDeleteRequestPartition(partition)))))
+                .topics(List.of(new OffsetDeleteRequestTopic(
+                        topic,
+                        IntStream.of(partitions)
+                                .mapToObj(OffsetDeleteRequestPartition::new)
+                                .toList())))
                 .build();
         fixture.loop.call(() -> fixture.shard.deleteOffsets(request, reply));
         ErrorCode whole = ErrorCode.of(reply.get().errorCode());
@@ -333,6 +337,20 @@ class OffsetsTest {
         worker.send();
         worker.join();
         assertThat(deleteOffset("orders", 0)).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+    }
+
+    @Test
+    void aPartitionThatADeletionNamesTwiceCountsOnce() {
+        TestMember member = member("orders");
+        member.commit("orders", 0, 1);
+        member.commit("orders", 1, 1);
+        member.leave();
+
+        assertThat(deleteOffset("orders", 0, 0)).isEqualTo(ErrorCode.NONE);
+
+        assertThat(fixture.state.group(GROUP))
+                .as("the group, which still has an offset")
+                .isNotNull();
     }
 
     @Test
