@@ -12,6 +12,5 @@
   <description>Typed configuration: every key once</description>
 
   <dependencies>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>

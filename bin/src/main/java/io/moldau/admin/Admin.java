@@ -27,7 +27,7 @@ public interface Admin extends AutoCloseable {
     /**
      * Adds partitions to a topic. From then on records with a key may go to other partitions than before.
      *
-     * @param total the new number of partitions, larger than the present one
+     * @param total the new number of partitions, larger than the current one
      * @param assignment the brokers of each new partition, the preferred leader first; empty if the cluster chooses
      */
     CompletableFuture<Void> addPartitions(String topic, int total, List<List<Integer>> assignment);

@@ -24,7 +24,7 @@ final class ClusterCoordinators implements CoordinatorAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<CoordinatorDescription>>> describe() {
+    public CompletableFuture<PartialResult<List<CoordinatorDescription>>> describe() {
         return router.sendToEach(this::describe)
                 .thenApply(answers -> answers.map(replicas -> replicas.stream()
                         .sorted(Comparator.comparing(CoordinatorDescription::topic)

@@ -46,7 +46,7 @@ final class ClusterGroups implements GroupAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<GroupListing>>> list() {
+    public CompletableFuture<PartialResult<List<GroupListing>>> list() {
         return router.sendToEach(this::list)
                 .thenApply(answers -> answers.map(groups -> groups.stream()
                         .sorted(Comparator.comparing(GroupListing::group))

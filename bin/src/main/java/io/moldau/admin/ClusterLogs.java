@@ -59,12 +59,12 @@ final class ClusterLogs implements LogAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions) {
+    public CompletableFuture<PartialResult<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions) {
         return leaders.sendToAnswering(Set.copyOf(partitions), (leader, led) -> offsetsAt(leader, led, EARLIEST));
     }
 
     @Override
-    public CompletableFuture<Answers<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions) {
+    public CompletableFuture<PartialResult<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions) {
         return leaders.sendToAnswering(Set.copyOf(partitions), (leader, led) -> offsetsAt(leader, led, LATEST));
     }
 
@@ -248,7 +248,7 @@ final class ClusterLogs implements LogAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<LogDirDescription>>> directories() {
+    public CompletableFuture<PartialResult<List<LogDirDescription>>> directories() {
         return router.sendToEach(this::directories)
                 .thenApply(answers -> answers.map(found -> found.stream()
                         .sorted(Comparator.comparingInt(LogDirDescription::broker)

@@ -35,7 +35,7 @@ final class ClusterTransactions implements TransactionAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<TransactionListing>>> list() {
+    public CompletableFuture<PartialResult<List<TransactionListing>>> list() {
         return router.sendToEach(this::list)
                 .thenApply(answers -> answers.map(all -> all.stream()
                         .sorted(Comparator.comparing(TransactionListing::transactionalId))

@@ -10,5 +10,5 @@ public interface CoordinatorAdmin {
      * Every replica of a coordinator's log on the brokers that answer, sorted by partition, then broker. Kafka brokers
      * do not report their replicas.
      */
-    CompletableFuture<Answers<List<CoordinatorDescription>>> describe();
+    CompletableFuture<PartialResult<List<CoordinatorDescription>>> describe();
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 public interface GroupAdmin {
 
     /** Every group of every coordinator that answers, sorted by name. */
-    CompletableFuture<Answers<List<GroupListing>>> list();
+    CompletableFuture<PartialResult<List<GroupListing>>> list();
 
     /** The groups that one broker coordinates. */
     CompletableFuture<List<GroupListing>> list(int broker);

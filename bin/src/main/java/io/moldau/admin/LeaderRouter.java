@@ -32,11 +32,11 @@ record LeaderRouter(RequestRouter router) {
     }
 
     /** Like {@link #send}, but omits the partitions of leaders that do not answer. */
-    <T> CompletableFuture<Answers<Map<TopicPartition, T>>> sendToAnswering(
+    <T> CompletableFuture<PartialResult<Map<TopicPartition, T>>> sendToAnswering(
             Set<TopicPartition> partitions,
             BiFunction<Integer, Set<TopicPartition>, CompletableFuture<Map<TopicPartition, T>>> request) {
         if (partitions.isEmpty()) {
-            return CompletableFuture.completedFuture(Answers.complete(Map.of()));
+            return CompletableFuture.completedFuture(PartialResult.complete(Map.of()));
         }
         return router.gather(() -> leaders(partitions).thenApply(leaders -> {
                     Map<Integer, CompletableFuture<Map<TopicPartition, T>>> sent = new TreeMap<>();

@@ -17,10 +17,10 @@ public interface LogAdmin {
      * The offset of the oldest record of each log, or the log end offset of an empty log. Omits leaders that do not
      * answer.
      */
-    CompletableFuture<Answers<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions);
+    CompletableFuture<PartialResult<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions);
 
     /** The log end offset of each log: the offset of the next record. Omits leaders that do not answer. */
-    CompletableFuture<Answers<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions);
+    CompletableFuture<PartialResult<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions);
 
     /** The offset of the first record with this timestamp or a later one; a log without such a record is absent. */
     CompletableFuture<Map<TopicPartition, Long>> offsetsAt(Collection<TopicPartition> partitions, long timestampMs);
@@ -76,5 +76,5 @@ public interface LogAdmin {
     CompletableFuture<Map<TopicPartition, List<SegmentDescription>>> segments(Collection<TopicPartition> partitions);
 
     /** The log directories of all live brokers that answer, with the replicas in them; sorted by broker, then path. */
-    CompletableFuture<Answers<List<LogDirDescription>>> directories();
+    CompletableFuture<PartialResult<List<LogDirDescription>>> directories();
 }

@@ -13,7 +13,7 @@ public interface PartitionAdmin {
     /**
      * A reassignment in progress.
      *
-     * @param replicas the present replicas, including the adding and the removing ones; the preferred leader first
+     * @param replicas the current replicas, including the adding and the removing ones; the preferred leader first
      * @param adding brokers whose new replica is still copying
      * @param removing brokers that lose their replica when all new ones are in sync
      */

@@ -48,10 +48,10 @@ final class RequestRouter {
     private static final long RETRY_MS = 100;
 
     /** How long to wait for a broker that is missing from the metadata, or that a partial result can omit. */
-    private static final int PATIENCE_MS = 5_000;
+    private static final int BROKER_WAIT_MS = 5_000;
 
     /** The minimum time for an attempt, even if it begins at the deadline. */
-    private static final long MIN_PATIENCE_MS = 1_000;
+    private static final long MIN_BROKER_WAIT_MS = 1_000;
 
     /** After this time without a response, the router sends the request to a second broker as well. */
     private static final int SECOND_REQUEST_MS = 1_000;
@@ -150,7 +150,7 @@ final class RequestRouter {
     }
 
     /** Sends a request to each live broker, and joins the lists that they return. */
-    <T> CompletableFuture<Answers<List<T>>> sendToEach(IntFunction<CompletableFuture<List<T>>> request) {
+    <T> CompletableFuture<PartialResult<List<T>>> sendToEach(IntFunction<CompletableFuture<List<T>>> request) {
         MetadataRequest brokers = MetadataRequest.builder().topics(List.of()).build();
         return gather(() -> sendToAny(brokers, MetadataResponse.class)
                         .thenApply(answer -> answer.brokers().stream()
@@ -166,15 +166,16 @@ final class RequestRouter {
      *
      * @param requests finds the brokers, and sends each its request; on the client's loop
      */
-    <T> CompletableFuture<Answers<List<T>>> gather(
+    <T> CompletableFuture<PartialResult<List<T>>> gather(
             Supplier<CompletableFuture<Map<Integer, CompletableFuture<T>>>> requests) {
-        long deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, PATIENCE_MS);
+        long deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, BROKER_WAIT_MS);
         return retry(() -> requests.get().thenCompose(sent -> awaitAll(sent, deadlineMs)));
     }
 
-    private <T> CompletableFuture<Answers<List<T>>> awaitAll(Map<Integer, CompletableFuture<T>> sent, long deadlineMs) {
+    private <T> CompletableFuture<PartialResult<List<T>>> awaitAll(
+            Map<Integer, CompletableFuture<T>> sent, long deadlineMs) {
         Loop.Timer timer = loop.schedule(
-                Math.max(MIN_PATIENCE_MS, deadlineMs - clock.monotonicMs()),
+                Math.max(MIN_BROKER_WAIT_MS, deadlineMs - clock.monotonicMs()),
                 () -> sent.forEach((id, answer) -> answer.completeExceptionally(new ApiException(
                         ErrorCode.REQUEST_TIMED_OUT, new ToBroker(id).noResponseMessage("no response in time")))));
         return CompletableFuture.allOf(sent.values().toArray(CompletableFuture[]::new))
@@ -185,7 +186,7 @@ final class RequestRouter {
     }
 
     /** @param isLast whether to report a broker with a retriable error as missing instead of retrying */
-    private static <T> Answers<List<T>> answers(Map<Integer, CompletableFuture<T>> sent, boolean isLast) {
+    private static <T> PartialResult<List<T>> answers(Map<Integer, CompletableFuture<T>> sent, boolean isLast) {
         List<T> found = new ArrayList<>();
         SortedMap<Integer, String> missing = new TreeMap<>();
         new TreeMap<>(sent).forEach((id, answer) -> {
@@ -200,7 +201,7 @@ final class RequestRouter {
                 missing.put(id, new ToBroker(id).withBrokerName(refused.getMessage()));
             }
         });
-        return new Answers<>(found, missing);
+        return new PartialResult<>(found, missing);
     }
 
     /** The broker that coordinates a group, or the transactions of a transactional id. */
@@ -224,7 +225,7 @@ final class RequestRouter {
 
     /** A new controller is always elected, but an operator may name a broker that does not exist. */
     private int waitLimitMs(Route route) {
-        return route instanceof ToBroker ? Math.min(timeoutMs, PATIENCE_MS) : timeoutMs;
+        return route instanceof ToBroker ? Math.min(timeoutMs, BROKER_WAIT_MS) : timeoutMs;
     }
 
     private void find(RoutedRequest<?, ?> routed) {
@@ -232,7 +233,7 @@ final class RequestRouter {
             routed.send(client);
             return;
         }
-        // The client itself looks for metadata for ever. This probe fails when no broker can be reached, with the
+        // The client itself looks for metadata forever. This probe fails when no broker can be reached, with the
         // reason.
         MetadataRequest probe = MetadataRequest.builder().topics(List.of()).build();
         CompletableFuture<?> unused = sendToAny(probe, MetadataResponse.class).whenComplete((response, failure) -> {
@@ -288,9 +289,9 @@ final class RequestRouter {
                 return;
             }
             Throwable reason = Futures.unwrap(failure);
-            boolean mayPass =
+            boolean isRetriable =
                     reason instanceof ApiException refused && refused.error().isRetriable();
-            if (mayPass && !isPast(deadlineMs)) {
+            if (isRetriable && !isPast(deadlineMs)) {
                 loop.schedule(RETRY_MS, () -> retry(attempt, deadlineMs, result));
             } else {
                 result.completeExceptionally(reason);

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 public interface TransactionAdmin {
 
     /** The last transaction of every transactional id whose coordinator answers, sorted by id. */
-    CompletableFuture<Answers<List<TransactionListing>>> list();
+    CompletableFuture<PartialResult<List<TransactionListing>>> list();
 
     /**
      * The last transaction of one transactional id. Fails with {@link

@@ -53,7 +53,7 @@ import io.moldau.cli.process.BrokerLauncher;
 import io.moldau.cli.process.BrokerStart;
 import io.moldau.cli.process.BrokerStop;
 import io.moldau.cli.process.Dev;
-import io.moldau.cli.process.Rehearsal;
+import io.moldau.cli.process.TrainingRun;
 import io.moldau.cli.quota.QuotaDelete;
 import io.moldau.cli.quota.QuotaList;
 import io.moldau.cli.quota.QuotaSet;
@@ -236,7 +236,7 @@ final class Commands {
                         "kafka-console-consumer",
                         "",
                         c -> new KafkaConsoleConsumer(c, admins, ConsumerReader::open, GroupConsumerReader::open))
-                .add("rehearse", "", c -> new Rehearsal(c, brokers, moldau(silent(c))));
+                .add("rehearse", "", c -> new TrainingRun(c, brokers, moldau(silent(c))));
     }
 
     /** Runs another command on a console. */

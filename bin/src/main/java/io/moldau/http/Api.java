@@ -1,8 +1,8 @@
 package io.moldau.http;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ConfigResource;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.TopicDescription;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Format;
@@ -182,7 +182,7 @@ final class Api implements Resource {
                 .toList();
     }
 
-    private static <T> Reply found(Answers<T> answers, Function<T, Listing> list) {
+    private static <T> Reply found(PartialResult<T> answers, Function<T, Listing> list) {
         return rows(list.apply(answers.found())).without(answers.missing().keySet());
     }
 

@@ -1,8 +1,8 @@
 package io.moldau.http;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterAdmin;
+import io.moldau.admin.PartialResult;
 import io.moldau.broker.Broker;
 import io.moldau.broker.log.store.OpeningProgress;
 import io.moldau.cli.ClusterOptions;
@@ -156,7 +156,7 @@ public final class BrokerHttp implements AutoCloseable {
         lags = new GroupLagReader(
                 now -> GroupLag.of(
                                 client,
-                                Answers.complete(
+                                PartialResult.complete(
                                         ClusterOptions.await(client.groups().list(started.id()))),
                                 now)
                         .found(),

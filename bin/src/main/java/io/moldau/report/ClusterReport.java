@@ -1,9 +1,9 @@
 package io.moldau.report;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.cli.ClusterOptions;
@@ -44,7 +44,7 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health) 
     }
 
     /** One row for each broker that did not answer. */
-    public static Listing missing(Answers<?> answers) {
+    public static Listing missing(PartialResult<?> answers) {
         Listing missing = new Listing("broker", "reason");
         answers.missing().forEach(missing::row);
         return missing;

@@ -1,9 +1,9 @@
 package io.moldau.report;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.LogAdmin;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -25,7 +25,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
     private static final int MAX_CONCURRENT_LOOKUPS = 100;
 
     /** Asks for the lag of several groups, as of {@code now}; cheaper than one lookup per group. */
-    public static Answers<List<GroupLag>> of(Admin admin, Answers<List<GroupListing>> groups, Instant now) {
+    public static PartialResult<List<GroupLag>> of(Admin admin, PartialResult<List<GroupListing>> groups, Instant now) {
         LogAdmin logs = admin.logs();
         List<Map<TopicPartition, Long>> committed =
                 forEach(groups.found(), group -> admin.groups().committed(group.group()));

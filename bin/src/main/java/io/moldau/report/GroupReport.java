@@ -1,10 +1,10 @@
 package io.moldau.report;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param owners the member that each assigned partition belongs to
  */
 public record GroupReport(
-        GroupDescription group, Answers<List<PartitionLag>> lags, Map<TopicPartition, String> owners) {
+        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, String> owners) {
 
     /** Asks for the lag of a group, as of {@code now}. */
     public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
@@ -35,7 +35,7 @@ public record GroupReport(
         }
         Set<TopicPartition> all = new TreeSet<>(committed.keySet());
         all.addAll(owners.keySet());
-        Answers<List<PartitionLag>> lags = LogRange.of(admin.logs(), all)
+        PartialResult<List<PartitionLag>> lags = LogRange.of(admin.logs(), all)
                 .map(range -> ClusterOptions.await(PartitionLag.of(admin.logs(), range, all, committed, now)));
         return new GroupReport(group, lags, owners);
     }

@@ -1,7 +1,7 @@
 package io.moldau.report;
 
-import io.moldau.admin.Answers;
 import io.moldau.admin.LogAdmin;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 public record LogRange(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
 
     /** Asks the leaders of these partitions. */
-    public static Answers<LogRange> of(LogAdmin logs, Collection<TopicPartition> partitions) {
+    public static PartialResult<LogRange> of(LogAdmin logs, Collection<TopicPartition> partitions) {
         var ends = logs.ends(partitions);
         var starts = logs.starts(partitions);
         return ClusterOptions.await(starts).with(ClusterOptions.await(ends), LogRange::new);

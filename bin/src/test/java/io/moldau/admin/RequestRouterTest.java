@@ -89,12 +89,12 @@ class RequestRouterTest {
                 .build();
     }
 
-    private static List<String> names(Answers<List<GroupListing>> answers) {
+    private static List<String> names(PartialResult<List<GroupListing>> answers) {
         return answers.found().stream().map(GroupListing::group).toList();
     }
 
-    private Answers<List<GroupListing>> list(long limitMs) {
-        CompletableFuture<Answers<List<GroupListing>>> answers = groups.list();
+    private PartialResult<List<GroupListing>> list(long limitMs) {
+        CompletableFuture<PartialResult<List<GroupListing>>> answers = groups.list();
         scheduler.advanceUntil(answers::isDone, limitMs);
         return answers.join();
     }
@@ -110,7 +110,7 @@ class RequestRouterTest {
         broker(2).on(ApiKey.LIST_GROUPS, (request, header) -> null);
         transport.unplug(broker(3).port());
 
-        Answers<List<GroupListing>> partial = list(5_000);
+        PartialResult<List<GroupListing>> partial = list(5_000);
 
         assertThat(names(partial)).containsExactly("of-1");
         assertThat(partial.missing()).containsOnlyKeys(2, 3);
@@ -123,7 +123,7 @@ class RequestRouterTest {
     @Test
     void asksTheSuccessorsOfABrokerThatDies() {
         transport.unplug(broker(3).port());
-        CompletableFuture<Answers<List<GroupListing>>> answers = groups.list();
+        CompletableFuture<PartialResult<List<GroupListing>>> answers = groups.list();
         scheduler.advance(1_000);
         assertThat(answers).isNotDone();
 

@@ -2,7 +2,6 @@ package io.moldau.cli;
 
 import io.moldau.admin.AclAdmin;
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigAdmin;
@@ -12,6 +11,7 @@ import io.moldau.admin.CoordinatorDescription;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.LogAdmin;
 import io.moldau.admin.NewTopic;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.Probe;
 import io.moldau.admin.ProbeAdmin;
@@ -148,7 +148,7 @@ public final class FakeAdmin implements Admin {
 
     @Override
     public CoordinatorAdmin coordinators() {
-        return () -> CompletableFuture.completedFuture(Answers.complete(coordinators));
+        return () -> CompletableFuture.completedFuture(PartialResult.complete(coordinators));
     }
 
     @Override

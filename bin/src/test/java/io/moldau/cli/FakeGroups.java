@@ -1,10 +1,10 @@
 package io.moldau.cli;
 
-import io.moldau.admin.Answers;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -40,8 +40,8 @@ public final class FakeGroups implements GroupAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<GroupListing>>> list() {
-        return CompletableFuture.completedFuture(new Answers<>(listings(), missing));
+    public CompletableFuture<PartialResult<List<GroupListing>>> list() {
+        return CompletableFuture.completedFuture(new PartialResult<>(listings(), missing));
     }
 
     private List<GroupListing> listings() {

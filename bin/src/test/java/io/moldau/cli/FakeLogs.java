@@ -1,8 +1,8 @@
 package io.moldau.cli;
 
-import io.moldau.admin.Answers;
 import io.moldau.admin.LogAdmin;
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.SegmentDescription;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
@@ -52,14 +52,14 @@ public final class FakeLogs implements LogAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions) {
-        return each(partitions, log -> OptionalLong.of(log.start())).thenApply(Answers::complete);
+    public CompletableFuture<PartialResult<Map<TopicPartition, Long>>> starts(Collection<TopicPartition> partitions) {
+        return each(partitions, log -> OptionalLong.of(log.start())).thenApply(PartialResult::complete);
     }
 
     @Override
-    public CompletableFuture<Answers<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions) {
+    public CompletableFuture<PartialResult<Map<TopicPartition, Long>>> ends(Collection<TopicPartition> partitions) {
         endLookups++;
-        return each(partitions, log -> OptionalLong.of(log.end())).thenApply(Answers::complete);
+        return each(partitions, log -> OptionalLong.of(log.end())).thenApply(PartialResult::complete);
     }
 
     @Override
@@ -92,8 +92,8 @@ public final class FakeLogs implements LogAdmin {
     }
 
     @Override
-    public CompletableFuture<Answers<List<LogDirDescription>>> directories() {
-        return CompletableFuture.completedFuture(Answers.complete(directories));
+    public CompletableFuture<PartialResult<List<LogDirDescription>>> directories() {
+        return CompletableFuture.completedFuture(PartialResult.complete(directories));
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class FakeLogs implements LogAdmin {
 
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> ends(int broker, Collection<TopicPartition> replicas) {
-        return ends(replicas).thenApply(Answers::all);
+        return ends(replicas).thenApply(PartialResult::all);
     }
 
     @Override

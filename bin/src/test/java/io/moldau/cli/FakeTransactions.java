@@ -1,6 +1,6 @@
 package io.moldau.cli;
 
-import io.moldau.admin.Answers;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.ProducerDescription;
 import io.moldau.admin.TransactionAdmin;
 import io.moldau.admin.TransactionDescription;
@@ -26,9 +26,9 @@ public final class FakeTransactions implements TransactionAdmin {
     public Runnable onList = () -> {};
 
     @Override
-    public CompletableFuture<Answers<List<TransactionListing>>> list() {
+    public CompletableFuture<PartialResult<List<TransactionListing>>> list() {
         onList.run();
-        return CompletableFuture.completedFuture(Answers.complete(transactions.values().stream()
+        return CompletableFuture.completedFuture(PartialResult.complete(transactions.values().stream()
                 .map(TransactionDescription::listing)
                 .toList()));
     }

@@ -93,7 +93,7 @@ public final class Broker {
         this.ports = ports;
         this.membership = membership;
         this.quotas = ReplicationQuotas.of(ports.clock(), config.throttle());
-        this.metadata = new MetadataCache(ports.home());
+        this.metadata = new MetadataCache(ports.controllerLoop());
         this.registration = new Registration(id, ports, membership, metadata);
         ReplicationGraph replication = new ReplicationGraph(
                 id,
@@ -125,15 +125,19 @@ public final class Broker {
                         ports.random(),
                         MAX_PRODUCERS_PER_PARTITION,
                         () -> configs.broker().get().storage().producerIdExpirationMs(),
-                        micros -> ports.home().execute(() -> flushes.record(micros)),
+                        micros -> ports.controllerLoop().execute(() -> flushes.record(micros)),
                         ports.heapBytes()),
                 ports.clock(),
-                ports.home(),
+                ports.controllerLoop(),
                 partition -> partitions.shardOf(partition).loop(),
                 this::onLogDirFailure);
-        this.logDirNotifier = new LogDirNotifier(ports.store(), ports.home(), id);
+        this.logDirNotifier = new LogDirNotifier(ports.store(), ports.controllerLoop(), id);
         this.replicas = new Replicas(
-                logs, partitions, new TopicConfigReads(feed, configs.topics()), configs.topics()::of, ports.home());
+                logs,
+                partitions,
+                new TopicConfigReads(feed, configs.topics()),
+                configs.topics()::of,
+                ports.controllerLoop());
         this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, replicas);
         FetchSessionCache sessions = new FetchSessionCache(
                 ports.networkLoops(),
@@ -162,7 +166,7 @@ public final class Broker {
                 ports.networkLoops(),
                 ports.clock(),
                 new RequestDispatcher(
-                        handlers.all(), transactions.placement()::features, ports.heapBytes(), security.acls()),
+                        handlers.all(), transactions.lookup()::features, ports.heapBytes(), security.acls()),
                 ports.heapBytes());
         this.monitoring = Monitoring.of(
                 id,
@@ -188,7 +192,8 @@ public final class Broker {
     /**
      * Starts a broker.
      *
-     * @param created receives the broker before it opens its logs, so that its start can be watched; on the home loop
+     * @param created receives the broker before it opens its logs, so that its start can be watched; on the controller
+     *     loop
      * @return completes when the broker serves clients, or with a {@link StartupException} or {@link
      *     java.io.IOException} that says what prevents the start
      */
@@ -226,11 +231,11 @@ public final class Broker {
         return monitoring;
     }
 
-    /** Opens the logs, then the listeners, then joins the cluster; on the home loop. */
+    /** Opens the logs, then the listeners, then joins the cluster; on the controller loop. */
     CompletableFuture<Broker> open() {
         configs.applyTo(replicas, logs, quotas, server);
         configs.applyTo(control.controller());
-        return Steps.<StoreReport>call(done ->
+        return StartupSteps.<StoreReport>call(done ->
                         logs.open(ports.bootId(), partition -> configs.topics().of(partition.topic()), done))
                 .thenCompose(report -> {
                     report.directories().forEach(directory -> LOG.info("opened {}", directory));
@@ -238,7 +243,7 @@ public final class Broker {
                     replicas.adopt();
                     // Settings that changed while the logs were being opened were not applied to them.
                     replicas.configure(configs.topics()::of);
-                    return Steps.block(ports.background(), ports.home(), this::bind)
+                    return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind)
                             .thenCompose(bound -> {
                                 advertised = bound;
                                 return join(report.mayHaveLostWrites());
@@ -276,7 +281,7 @@ public final class Broker {
             TopicPartition partition,
             Uuid topicId,
             IsrChanges.IsrProposal proposal,
-            Consumer<IsrChanges.IsrAnswer> answered) {
+            Consumer<IsrChanges.IsrResult> answered) {
         control.isrChanges().propose(partition, topicId, proposal, answered);
     }
 
@@ -316,15 +321,15 @@ public final class Broker {
     public CompletableFuture<Void> stop() {
         stopping = true;
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        ports.home().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
+        ports.controllerLoop().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
         return handedOver
                 .thenCompose(released -> server.close(LAST_RESPONSES_MS))
-                .thenComposeAsync(closed -> closeLogs(), ports.home());
+                .thenComposeAsync(closed -> closeLogs(), ports.controllerLoop());
     }
 
     private CompletableFuture<Void> closeLogs() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        replicas.retire(() -> logs.close(() -> {
+        replicas.shutDown(() -> logs.close(() -> {
             control.controllerChannel().close();
             membership.leave();
             ports.store().close();

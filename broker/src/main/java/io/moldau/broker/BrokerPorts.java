@@ -21,10 +21,10 @@ import java.util.random.RandomGenerator;
  *
  * @param random used from all loops, so it must be thread-safe; session ids come from it, so it must be hard to
  *     guess
- * @param home the loop of the metadata store, of the controller and of the log store
+ * @param controllerLoop the loop of the metadata store, of the controller and of the log store
  * @param networkLoops the loops on which {@code transport} puts accepted connections
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
- * @param store reports on {@code home}
+ * @param store reports on {@code controllerLoop}
  * @param disks one per log directory
  * @param hostName the machine's name, advertised where a listener names no host; called on a background thread, and may
  *     block
@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
 public record BrokerPorts(
         Clock clock,
         RandomGenerator random,
-        Loop home,
+        Loop controllerLoop,
         List<? extends Loop> networkLoops,
         List<? extends Loop> partitionLoops,
         Background background,
@@ -57,7 +57,7 @@ public record BrokerPorts(
         return new BrokerPorts(
                 clock,
                 random,
-                home,
+                controllerLoop,
                 networkLoops,
                 partitionLoops,
                 background,

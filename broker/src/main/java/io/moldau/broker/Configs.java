@@ -39,11 +39,11 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
             return CompletableFuture.completedFuture(this);
         }
         ConfigEntity own = ConfigEntity.broker(brokerId);
-        return Steps.block(
+        return StartupSteps.inBackground(
                         ports.background(),
-                        ports.home(),
+                        ports.controllerLoop(),
                         () -> new PasswordEncoder(settings).reencoded(stored.of(own), ports.random()))
-                .thenCompose(replacements -> Steps.<Map<String, String>>ask(done ->
+                .thenCompose(replacements -> StartupSteps.<Map<String, String>>storeRequest(done ->
                         new ConfigWriter(ports.store()).change(own, before -> replaced(before, replacements), done)))
                 .thenApply(written -> this);
     }

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 
 /**
  * The part of a broker's graph that makes it a member of a cluster: the controller that it may become, the controller's
- * requests to brokers, and this broker's requests to the controller. On the home loop.
+ * requests to brokers, and this broker's requests to the controller. On the controller loop.
  */
 final class ControlPlane {
 
@@ -82,11 +82,11 @@ final class ControlPlane {
         this.ports = ports;
         this.metadata = metadata;
         this.replicas = replicas;
-        this.controllerRequests = new ControllerRequests(id, ports.home(), ports.store(), metadata, replicas);
+        this.controllerRequests = new ControllerRequests(id, ports.controllerLoop(), ports.store(), metadata, replicas);
         this.otherBrokers = new NetworkChannel(dialer, listener());
         this.controller = new Controller(new ControllerContext(
                 ports.store(),
-                ports.home(),
+                ports.controllerLoop(),
                 ports.clock(),
                 ports.random(),
                 new Publisher(
@@ -102,7 +102,7 @@ final class ControlPlane {
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);
         this.controllerChannel = new ControllerChannel(id, listener(), dialer, this::answer, controller::suspect);
-        this.isrChanges = new IsrRequests(id, metadata::brokerEpoch, controllerChannel, ports.home());
+        this.isrChanges = new IsrRequests(id, metadata::brokerEpoch, controllerChannel, ports.controllerLoop());
         this.forwarder = new Forwarder(id, listener(), dialer, metadata);
     }
 
@@ -124,7 +124,7 @@ final class ControlPlane {
                 MAX_REQUESTS_IN_FLIGHT,
                 ConnectionOptions.defaults(),
                 security);
-        return new Dialer(ports.transport(), ports.clock(), ports.home(), options);
+        return new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
     }
 
     /** This broker has registered, and its metadata has the registration. */
@@ -194,7 +194,8 @@ final class ControlPlane {
         if (control.controlledShutdown() && metadata.brokerEpoch() >= 0) {
             ControlledShutdown.Retries retries = new ControlledShutdown.Retries(
                     control.shutdownAttempts(), control.shutdownBackoffMs(), STOP_TIMEOUT_MS);
-            new ControlledShutdown(id, metadata::brokerEpoch, controllerChannel, replicas, ports.home(), retries)
+            new ControlledShutdown(
+                            id, metadata::brokerEpoch, controllerChannel, replicas, ports.controllerLoop(), retries)
                     .begin(done);
         } else {
             done.run();

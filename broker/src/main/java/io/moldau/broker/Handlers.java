@@ -1,13 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.DeleteRecordsHandler;
-import io.moldau.broker.api.DescribeLogDirsHandler;
-import io.moldau.broker.api.DescribeProducersHandler;
-import io.moldau.broker.api.DescribeRetentionHandler;
-import io.moldau.broker.api.ListOffsetsHandler;
-import io.moldau.broker.api.OffsetForLeaderEpochHandler;
-import io.moldau.broker.api.WriteTxnMarkersHandler;
 import io.moldau.broker.api.cluster.AlterConfigsHandler;
 import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
@@ -34,7 +27,7 @@ import io.moldau.broker.api.group.DescribeCoordinatorsHandler;
 import io.moldau.broker.api.group.DescribeGroupsHandler;
 import io.moldau.broker.api.group.FindCoordinatorHandler;
 import io.moldau.broker.api.group.GroupCalls;
-import io.moldau.broker.api.group.GroupPlacement;
+import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.group.HeartbeatHandler;
 import io.moldau.broker.api.group.JoinGroupHandler;
 import io.moldau.broker.api.group.LeaveGroupHandler;
@@ -45,6 +38,13 @@ import io.moldau.broker.api.group.OffsetFetchHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.produce.ProduceHandler;
+import io.moldau.broker.api.records.DeleteRecordsHandler;
+import io.moldau.broker.api.records.DescribeLogDirsHandler;
+import io.moldau.broker.api.records.DescribeProducersHandler;
+import io.moldau.broker.api.records.DescribeRetentionHandler;
+import io.moldau.broker.api.records.ListOffsetsHandler;
+import io.moldau.broker.api.records.OffsetForLeaderEpochHandler;
+import io.moldau.broker.api.records.WriteTxnMarkersHandler;
 import io.moldau.broker.api.security.AlterClientQuotasHandler;
 import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
 import io.moldau.broker.api.security.CreateAclsHandler;
@@ -112,19 +112,19 @@ record Handlers(
                 new WriteTxnMarkersHandler(
                         partitions, groups, config.coordinator().appendTimeoutMs()),
                 new DescribeProducersHandler(partitions),
-                new DescribeLogDirsHandler(logs, ports.home(), partitions),
+                new DescribeLogDirsHandler(logs, ports.controllerLoop(), partitions),
                 new DescribeRetentionHandler(partitions, ports.clock()));
     }
 
     private List<ApiHandler<?>> ofCluster(AutoCreation creation) {
         ConfigChanges changes = new ConfigChanges(
                 new ConfigWriter(ports.store()),
-                ports.home(),
+                ports.controllerLoop(),
                 configs.stored(),
                 configs.broker(),
                 brokerId,
                 metadata,
-                new SecurityChanges(security.listeners(), ports.random(), ports.background(), ports.home()));
+                new SecurityChanges(security.listeners(), ports.random(), ports.background(), ports.controllerLoop()));
         Loggers loggers = new Loggers(brokerId, ports.logLevels());
         return List.of(
                 awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),
@@ -139,18 +139,17 @@ record Handlers(
     }
 
     private List<ApiHandler<?>> ofGroups(AutoCreation creation) {
-        GroupPlacement placement = new GroupPlacement(metadata::image);
-        GroupCalls calls = new GroupCalls(placement, partitions, groups);
+        GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(metadata::image);
+        GroupCalls calls = new GroupCalls(lookup, partitions, groups);
         OffsetCommitHandler commits = new OffsetCommitHandler(calls, metadata::image);
         return List.of(
-                awaitingMetadata(
-                        new FindCoordinatorHandler(metadata::image, placement, creation, transactions.placement())),
+                awaitingMetadata(new FindCoordinatorHandler(metadata::image, lookup, creation, transactions.lookup())),
                 new JoinGroupHandler(calls),
                 new SyncGroupHandler(calls),
                 new HeartbeatHandler(calls),
                 new LeaveGroupHandler(calls),
                 commits,
-                new TxnOffsetCommitHandler(commits, placement, partitions, transactions.verifier()),
+                new TxnOffsetCommitHandler(commits, lookup, partitions, transactions.verifier()),
                 new OffsetFetchHandler(calls),
                 new OffsetDeleteHandler(calls, metadata::image),
                 new DescribeGroupsHandler(calls),
@@ -161,8 +160,8 @@ record Handlers(
 
     private List<ApiHandler<?>> ofSecurity() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
-        handlers.add(new DescribeClientQuotasHandler(ports.store(), ports.home()));
-        ScramUsers users = new ScramUsers(ports.store(), ports.home(), configs.stored());
+        handlers.add(new DescribeClientQuotasHandler(ports.store(), ports.controllerLoop()));
+        ScramUsers users = new ScramUsers(ports.store(), ports.controllerLoop(), configs.stored());
         handlers.add(new DescribeUserScramCredentialsHandler(users));
         handlers.add(new AlterUserScramCredentialsHandler(users));
         handlers.addAll(security.tokenHandlers());
@@ -176,13 +175,13 @@ record Handlers(
     private List<ApiHandler<?>> ofAcls() {
         return List.of(
                 new DescribeAclsHandler(security.acls()),
-                new CreateAclsHandler(security.acls(), ports.home()),
-                new DeleteAclsHandler(security.acls(), ports.home()));
+                new CreateAclsHandler(security.acls(), ports.controllerLoop()),
+                new DeleteAclsHandler(security.acls(), ports.controllerLoop()));
     }
 
     private AutoCreation creation() {
         TopicWriter writer =
-                security.acls() == null ? null : new TopicWriter(ports.store(), ports.home(), ports.random());
+                security.acls() == null ? null : new TopicWriter(ports.store(), ports.controllerLoop(), ports.random());
         return new AutoCreation(
                 config.topicCreation(), control.controller(), control.forwarder(), metadata::image, writer);
     }
@@ -192,7 +191,7 @@ record Handlers(
         Controller controller = control.controller();
         return Stream.of(
                         new CreateTopicsHandler(controller, configs.broker(), metadata),
-                        new DeleteTopicsHandler(controller, ports.home(), metadata, config.topicCreation()),
+                        new DeleteTopicsHandler(controller, ports.controllerLoop(), metadata, config.topicCreation()),
                         new CreatePartitionsHandler(controller, metadata),
                         new ElectLeadersHandler(controller, metadata),
                         new AlterPartitionReassignmentsHandler(controller),

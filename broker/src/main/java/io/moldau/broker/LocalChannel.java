@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the controller's requests to the broker in the same process, without the network; the controller reaches
- * other brokers through another channel. On the home loop.
+ * other brokers through another channel. On the controller loop.
  */
 final class LocalChannel implements BrokerChannel {
 

@@ -51,7 +51,7 @@ public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
                 parts.groups(),
                 parts.transactions().coordinators(),
                 controller::image,
-                ports.home(),
+                ports.controllerLoop(),
                 ports.clock());
         BrokerMetrics metrics = new BrokerMetrics(new MetricSources(
                 brokerId,

@@ -11,7 +11,7 @@ import io.moldau.controller.store.StorePaths;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This broker's registration in the cluster, which each session with the metadata store renews. On the home loop.
+ * This broker's registration in the cluster, which each session with the metadata store renews. On the controller loop.
  */
 final class Registration {
 
@@ -44,8 +44,8 @@ final class Registration {
     CompletableFuture<Void> begin(
             BrokerNode node, int sessionTimeoutMs, ControlPlane control, Runnable onLostWritesHandled) {
         lostWrites = node.lostWrites();
-        BrokerRegistrar registrar =
-                new BrokerRegistrar(ports.store(), ports.home(), brokerId, node, (long) sessionTimeoutMs + GRACE_MS);
+        BrokerRegistrar registrar = new BrokerRegistrar(
+                ports.store(), ports.controllerLoop(), brokerId, node, (long) sessionTimeoutMs + GRACE_MS);
         metadata.listen(image -> {
             if (image.isLive(brokerId)) {
                 live.complete(null);

@@ -24,26 +24,27 @@ import org.jspecify.annotations.Nullable;
  */
 record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> tokenHandlers) {
 
-    /** Loads certificates, credentials and ACLs, and keeps them current; on the home loop. */
+    /** Loads certificates, credentials and ACLs, and keeps them current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
         BrokerConfig config = configs.broker().get();
         AclFeed acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
         TokenConfig tokenConfig = TokenConfig.of(config.settings());
         TokenFeed tokens = new TokenFeed(ports.store(), tokenConfig);
-        TokenWriter writer =
-                new TokenWriter(tokenConfig, tokens, ports.store(), ports.home(), ports.clock(), ports.random());
+        TokenWriter writer = new TokenWriter(
+                tokenConfig, tokens, ports.store(), ports.controllerLoop(), ports.clock(), ports.random());
         List<Feed> feeds = new ArrayList<>(acls == null ? List.of() : List.of(acls));
         if (tokenConfig.isEnabled()) {
             feeds.add(tokens);
             writer.scheduleDeletions();
         }
         StoredCredentials credentials = new StoredCredentials(configs.stored(), tokens, ports.clock());
-        return Steps.block(
+        return StartupSteps.inBackground(
                         ports.background(),
-                        ports.home(),
+                        ports.controllerLoop(),
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
                 .thenCombine(read(feeds, membership), (listeners, read) -> {
-                    Runnable reload = listeners.keepCurrent(configs.broker(), ports.background(), ports.home());
+                    Runnable reload =
+                            listeners.keepCurrent(configs.broker(), ports.background(), ports.controllerLoop());
                     configs.broker().listen(changed -> reload.run());
                     return new SecurityGraph(listeners, acls, TokenGuard.handlers(tokenConfig, tokens, writer));
                 });
@@ -51,7 +52,7 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
 
     private static CompletableFuture<Void> read(List<Feed> feeds, BrokerLifecycle membership) {
         return CompletableFuture.allOf(feeds.stream()
-                .map(feed -> Steps.call(done -> membership.follow(feed, () -> done.accept(true, null))))
+                .map(feed -> StartupSteps.call(done -> membership.watch(feed, () -> done.accept(true, null))))
                 .toArray(CompletableFuture<?>[]::new));
     }
 }

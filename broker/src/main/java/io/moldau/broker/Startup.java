@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 
 /**
  * The start of a broker until its id is known: connects to the metadata store, reads the cluster id, and reads the
- * {@code meta.properties} of the log directories. Then the {@link Broker} is built. Runs on the home loop; used once.
+ * {@code meta.properties} of the log directories. Then the {@link Broker} is built. Runs on the controller loop; used
+ * once.
  */
 final class Startup {
 
@@ -26,11 +27,11 @@ final class Startup {
         this.config = config;
         this.ports = ports.measured(storeMetrics);
         this.created = created;
-        this.membership = new BrokerLifecycle(this.ports.store(), ports.home(), ports.random());
+        this.membership = new BrokerLifecycle(this.ports.store(), ports.controllerLoop(), ports.random());
     }
 
     CompletableFuture<Broker> run() {
-        return CompletableFuture.completedFuture(true).thenComposeAsync(begin -> start(), ports.home());
+        return CompletableFuture.completedFuture(true).thenComposeAsync(begin -> start(), ports.controllerLoop());
     }
 
     private CompletableFuture<Broker> start() {
@@ -42,9 +43,9 @@ final class Startup {
     }
 
     private CompletableFuture<String> clusterId() {
-        CompletableFuture<String> known = Steps.ask(membership::start);
+        CompletableFuture<String> known = StartupSteps.storeRequest(membership::start);
         int timeoutMs = config.zooKeeper().connectionTimeoutMs();
-        Loop.Timer timer = ports.home()
+        Loop.Timer timer = ports.controllerLoop()
                 .schedule(
                         timeoutMs, () -> known.completeExceptionally(new StartupException(timeoutMessage(timeoutMs))));
         return known.whenComplete((id, error) -> timer.cancel());
@@ -60,12 +61,12 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> identify(String clusterId) {
-        return Steps.block(
+        return StartupSteps.inBackground(
                         ports.background(),
-                        ports.home(),
+                        ports.controllerLoop(),
                         () -> BrokerIdentity.read(ports.disks(), config.brokerId(), clusterId))
                 .thenCompose(identity -> brokerId(identity)
-                        .thenCompose(id -> Steps.block(ports.background(), ports.home(), () -> {
+                        .thenCompose(id -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
                             identity.claim(id, clusterId);
                             return id;
                         })))
@@ -77,10 +78,10 @@ final class Startup {
      * and compaction delete records by the settings of their topics.
      */
     private CompletableFuture<Broker> create(int brokerId, String clusterId) {
-        StoredConfigs stored = new StoredConfigs(ports.home());
+        StoredConfigs stored = new StoredConfigs(ports.controllerLoop());
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
-        return Steps.<Boolean>call(done -> membership.follow(feed, () -> done.accept(true, null)))
+        return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
                 .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenApply(security -> {
@@ -96,6 +97,6 @@ final class Startup {
             return CompletableFuture.completedFuture(identity.brokerId());
         }
         int lastReserved = config.settings().getInt("reserved.broker.max.id");
-        return Steps.ask(done -> BrokerIds.generate(ports.store(), lastReserved, done));
+        return StartupSteps.storeRequest(done -> BrokerIds.generate(ports.store(), lastReserved, done));
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * Reads the settings of topics that are new on this broker: a topic's creation may arrive shortly before the
  * notification of its settings, and its logs must start with the stored settings. Partitions of one topic that are
- * created at the same time share one read, even thousands of them. On the home loop.
+ * created at the same time share one read, even thousands of them. On the controller loop.
  */
 final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>> {
 

@@ -2,7 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
-import io.moldau.broker.api.group.GroupPlacement;
+import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.txn.AddOffsetsToTxnHandler;
 import io.moldau.broker.api.txn.AddPartitionsToTxnHandler;
 import io.moldau.broker.api.txn.DescribeTransactionsHandler;
@@ -16,8 +16,8 @@ import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionCoordinatorKind;
+import io.moldau.broker.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.txn.TransactionMarkerSender;
-import io.moldau.broker.txn.TransactionPlacement;
 import io.moldau.broker.txn.TransactionVerifier;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.transport.client.Dialer;
@@ -32,7 +32,7 @@ final class TransactionGraph {
     private final BrokerPorts ports;
     private final MetadataCache metadata;
     private final ProducerIds producerIds;
-    private final TransactionPlacement placement;
+    private final TransactionCoordinatorLookup lookup;
     private final TransactionVerifier verifier;
     private final TransactionMarkerSender markers;
     private final Coordinators<TransactionCoordinator> coordinators;
@@ -46,12 +46,12 @@ final class TransactionGraph {
             ProducerIds.Allocator producerIdBlocks) {
         this.ports = ports;
         this.metadata = metadata;
-        this.producerIds = new ProducerIds(ports.home(), producerIdBlocks);
-        this.placement = new TransactionPlacement(ports.store(), metadata::image);
-        metadata.listen(placement::onImage);
+        this.producerIds = new ProducerIds(ports.controllerLoop(), producerIdBlocks);
+        this.lookup = new TransactionCoordinatorLookup(ports.store(), metadata::image);
+        metadata.listen(lookup::onImage);
         String listener = config.network().interBrokerListener();
         this.verifier = new TransactionVerifier(
-                placement::coordinatorOf,
+                lookup::coordinatorOf,
                 listener,
                 dialer,
                 ports.random(),
@@ -69,8 +69,8 @@ final class TransactionGraph {
     }
 
     /** Knows which broker coordinates a transactional id. */
-    TransactionPlacement placement() {
-        return placement;
+    TransactionCoordinatorLookup lookup() {
+        return lookup;
     }
 
     /** Verifies transactions with their coordinators, for the partitions on this broker. */
@@ -85,12 +85,12 @@ final class TransactionGraph {
 
     /** The handlers of the requests that producers and administrators send. */
     List<ApiHandler<?>> handlers(Partitions partitions, AutoCreation creation) {
-        TransactionCalls calls = new TransactionCalls(placement, partitions, coordinators);
+        TransactionCalls calls = new TransactionCalls(lookup, partitions, coordinators);
         return List.of(
                 new InitProducerIdHandler(producerIds, calls),
                 new AddPartitionsToTxnHandler(calls, metadata::image),
-                new AddOffsetsToTxnHandler(calls, new GroupPlacement(metadata::image), creation),
-                new EndTxnHandler(calls, placement::features),
+                new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(metadata::image), creation),
+                new EndTxnHandler(calls, lookup::features),
                 new DescribeTransactionsHandler(calls),
                 new ListTransactionsHandler(coordinators, ports.clock()));
     }

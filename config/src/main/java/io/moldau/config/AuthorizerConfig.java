@@ -28,26 +28,26 @@ public record AuthorizerConfig(boolean enabled, Set<String> superUsers, boolean 
             "kafka.security.auth.SimpleAclAuthorizer",
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
 
-    static AuthorizerConfig of(Settings settings, Review review) {
+    static AuthorizerConfig of(Settings settings, ConfigValidation validation) {
         String name = settings.getString(CLASS);
         if (name.isEmpty()) {
             Stream.of(SUPER_USERS, ALLOW_IF_NO_ACL)
                     .filter(settings::isSet)
-                    .forEach(key -> review.warning(key + " has no effect without " + CLASS));
+                    .forEach(key -> validation.warning(key + " has no effect without " + CLASS));
             return new AuthorizerConfig(false, Set.of(), false);
         }
         if (!CLASSES.contains(name)) {
-            review.problem(CLASS + "=" + name + ": Moldau loads no plug-ins; " + CLASSES.get(0)
+            validation.problem(CLASS + "=" + name + ": Moldau loads no plug-ins; " + CLASSES.get(0)
                     + " enforces the ACLs in ZooKeeper");
         }
         String url = settings.findString("authorizer.zookeeper.url");
         if (url != null && !url.equals(settings.findString("zookeeper.connect"))) {
-            review.problem("authorizer.zookeeper.url=" + url
+            validation.problem("authorizer.zookeeper.url=" + url
                     + ": Moldau reads ACLs at zookeeper.connect only; copy them there and remove the key");
         }
         Set<String> superUsers = principals(settings.getString(SUPER_USERS));
         if (!superUsers.stream().allMatch(principal -> principal.contains(":"))) {
-            review.problem(SUPER_USERS + "=" + settings.getString(SUPER_USERS)
+            validation.problem(SUPER_USERS + "=" + settings.getString(SUPER_USERS)
                     + ": must be principals between semicolons, such as User:admin;User:broker");
         }
         return new AuthorizerConfig(true, superUsers, settings.getBoolean(ALLOW_IF_NO_ACL));

@@ -40,39 +40,40 @@ public record BrokerConfig(
      * @throws ConfigException with every problem, if there is any
      */
     public static BrokerConfig of(Map<String, String> properties) {
-        Review review = new Review();
-        review.values(KeyTable.broker(), properties);
-        review.throwIfRefused();
+        ConfigValidation validation = new ConfigValidation();
+        validation.values(KeyTable.broker(), properties);
+        validation.throwIfRefused();
         Settings settings = Settings.of(KeyTable.broker(), withBothIds(withoutRuntimeKeys(properties)));
         if (!settings.getList("process.roles").isEmpty()) {
-            review.problem("process.roles: Moldau keeps its metadata in ZooKeeper and has no such roles; remove the key"
-                    + " and set zookeeper.connect, or leave both out for an embedded ZooKeeper");
+            validation.problem(
+                    "process.roles: Moldau keeps its metadata in ZooKeeper and has no such roles; remove the key"
+                            + " and set zookeeper.connect, or leave both out for an embedded ZooKeeper");
         }
-        BrokerConfig config = of(settings, settings, review);
-        config.contradiction().ifPresent(review::problem);
-        review.throwIfRefused();
+        BrokerConfig config = of(settings, settings, validation);
+        config.contradiction().ifPresent(validation::problem);
+        validation.throwIfRefused();
         return config;
     }
 
     /** @param shown all settings, for DescribeConfigs; {@code settings} lacks those that cannot take effect */
-    private static BrokerConfig of(Settings shown, Settings settings, Review review) {
+    private static BrokerConfig of(Settings shown, Settings settings, ConfigValidation validation) {
         return new BrokerConfig(
                 shown,
-                brokerId(settings, review),
+                brokerId(settings, validation),
                 settings.findString("broker.rack"),
-                ZooKeeperConfig.of(settings, review),
-                NetworkConfig.of(settings, review),
-                StorageConfig.of(settings, review),
-                ReplicationConfig.of(settings, review),
+                ZooKeeperConfig.of(settings, validation),
+                NetworkConfig.of(settings, validation),
+                StorageConfig.of(settings, validation),
+                ReplicationConfig.of(settings, validation),
                 ThrottleConfig.of(settings),
                 TopicCreationConfig.of(settings),
                 CoordinatorConfig.of(settings, "offsets.load.buffer.size"),
                 ControlConfig.of(settings),
-                AuthorizerConfig.of(settings, review),
+                AuthorizerConfig.of(settings, validation),
                 GroupConfig.of(settings),
                 TransactionConfig.of(settings),
                 HttpConfig.of(settings),
-                review.warnings());
+                validation.warnings());
     }
 
     /** Describes topic defaults that are individually valid but contradict each other; empty if there are none. */
@@ -107,16 +108,16 @@ public record BrokerConfig(
      *
      * @param ignored receives one line for each setting that is left out or takes no effect for such a reason
      */
-    public BrokerConfig under(BrokerOverrides overrides, Consumer<String> ignored) {
+    public BrokerConfig withOverrides(BrokerOverrides overrides, Consumer<String> ignored) {
         BrokerOverrides valid = overrides.valid(ignored);
-        Settings all = settings.under(valid);
-        Review review = new Review();
-        BrokerConfig config = of(all, all, review);
-        if (review.clean()) {
+        Settings all = settings.withOverrides(valid);
+        ConfigValidation validation = new ConfigValidation();
+        BrokerConfig config = of(all, all, validation);
+        if (validation.clean()) {
             return config;
         }
-        review.problems().forEach(ignored);
-        return of(all, settings.under(valid.atOnce()), new Review());
+        validation.problems().forEach(ignored);
+        return of(all, settings.withOverrides(valid.atOnce()), new ConfigValidation());
     }
 
     /**
@@ -150,16 +151,16 @@ public record BrokerConfig(
         return properties;
     }
 
-    private static int brokerId(Settings settings, Review review) {
+    private static int brokerId(Settings settings, ConfigValidation validation) {
         int id = settings.getInt("broker.id");
         boolean generated = settings.getBoolean("broker.id.generation.enable");
         int lastReserved = settings.getInt("reserved.broker.max.id");
         if (generated && id > lastReserved) {
-            review.problem("broker.id=" + id + ": must be at most reserved.broker.max.id=" + lastReserved
+            validation.problem("broker.id=" + id + ": must be at most reserved.broker.max.id=" + lastReserved
                     + "; higher numbers are for generated ids");
         }
         if (!generated && id < 0) {
-            review.problem("broker.id=" + id + ": must be set, as broker.id.generation.enable=false");
+            validation.problem("broker.id=" + id + ": must be set, as broker.id.generation.enable=false");
         }
         return id;
     }

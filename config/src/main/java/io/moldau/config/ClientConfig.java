@@ -36,9 +36,9 @@ public record ClientConfig(
      * @throws ConfigException with every problem, if there is any
      */
     public static ClientConfig of(Map<String, String> properties) {
-        Review review = new Review();
-        ClientConfig config = of(settingsOf(properties), review);
-        review.throwIfRefused();
+        ConfigValidation validation = new ConfigValidation();
+        ClientConfig config = of(settingsOf(properties), validation);
+        validation.throwIfRefused();
         return config;
     }
 
@@ -48,15 +48,15 @@ public record ClientConfig(
      * @throws ConfigException with every invalid value
      */
     public static Settings settingsOf(Map<String, String> properties) {
-        Review review = new Review();
-        review.values(KeyTable.admin(), properties);
-        review.throwIfRefused();
+        ConfigValidation validation = new ConfigValidation();
+        validation.values(KeyTable.admin(), properties);
+        validation.throwIfRefused();
         return Settings.of(KeyTable.admin(), properties);
     }
 
-    static ClientConfig of(Settings settings, Review review) {
+    static ClientConfig of(Settings settings, ConfigValidation validation) {
         return new ClientConfig(
-                bootstrapServers(settings, review),
+                bootstrapServers(settings, validation),
                 settings.getString("client.id"),
                 settings.getInt("request.timeout.ms"),
                 settings.getLong("socket.connection.setup.timeout.ms"),
@@ -73,7 +73,7 @@ public record ClientConfig(
                 settings);
     }
 
-    private static List<HostPort> bootstrapServers(Settings settings, Review review) {
+    private static List<HostPort> bootstrapServers(Settings settings, ConfigValidation validation) {
         List<HostPort> servers = new ArrayList<>();
         for (String text : settings.getList("bootstrap.servers")) {
             if (text.isEmpty()) {
@@ -89,11 +89,11 @@ public record ClientConfig(
                 boolean bracketed = host.startsWith("[") && host.endsWith("]");
                 servers.add(new HostPort(bracketed ? host.substring(1, host.length() - 1) : host, port));
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
-                review.problem("bootstrap.servers=" + text + ": must be host:port");
+                validation.problem("bootstrap.servers=" + text + ": must be host:port");
             }
         }
-        if (servers.isEmpty() && review.clean()) {
-            review.problem("bootstrap.servers=: must name at least one broker, such as localhost:9092");
+        if (servers.isEmpty() && validation.clean()) {
+            validation.problem("bootstrap.servers=: must name at least one broker, such as localhost:9092");
         }
         return List.copyOf(servers);
     }

@@ -51,18 +51,18 @@ public record ConsumerConfig(
      * @throws ConfigException with every problem, if there is any
      */
     public static ConsumerConfig of(Map<String, String> properties) {
-        Review review = new Review();
-        review.values(KeyTable.consumer(), properties);
-        review.throwIfRefused();
+        ConfigValidation validation = new ConfigValidation();
+        validation.values(KeyTable.consumer(), properties);
+        validation.throwIfRefused();
         Settings settings = Settings.of(KeyTable.consumer(), properties);
         ConsumerConfig config = new ConsumerConfig(
-                ClientConfig.of(settings, review),
+                ClientConfig.of(settings, validation),
                 OffsetReset.valueOf(settings.getString("auto.offset.reset").toUpperCase(Locale.ROOT)),
                 settings.getString("isolation.level").equals("read_committed"),
                 settings.getBoolean("check.crcs"),
                 settings.getBoolean("allow.auto.create.topics"),
                 settings.getString("client.rack"),
-                ConsumerGroupConfig.of(settings, review),
+                ConsumerGroupConfig.of(settings, validation),
                 settings.getInt("fetch.min.bytes"),
                 settings.getInt("fetch.max.bytes"),
                 settings.getInt("fetch.max.wait.ms"),
@@ -70,8 +70,8 @@ public record ConsumerConfig(
                 settings.getInt("max.poll.records"),
                 settings.getInt("moldau.max.decompressed.bytes"),
                 settings.getInt("default.api.timeout.ms"),
-                review.warnings());
-        review.throwIfRefused();
+                validation.warnings());
+        validation.throwIfRefused();
         return config;
     }
 }

@@ -46,24 +46,24 @@ public record ConsumerGroupConfig(
             PACKAGE + "CooperativeStickyAssignor",
             "cooperative-sticky");
 
-    static @Nullable ConsumerGroupConfig of(Settings settings, Review review) {
+    static @Nullable ConsumerGroupConfig of(Settings settings, ConfigValidation validation) {
         String groupId = settings.findString("group.id");
         if (groupId == null) {
             if (settings.isSet("enable.auto.commit") && settings.getBoolean("enable.auto.commit")) {
-                review.problem("enable.auto.commit=true: needs a group.id to commit to");
+                validation.problem("enable.auto.commit=true: needs a group.id to commit to");
             }
             return null;
         }
         int sessionTimeoutMs = settings.getInt("session.timeout.ms");
         int heartbeatIntervalMs = settings.getInt("heartbeat.interval.ms");
         if (heartbeatIntervalMs >= sessionTimeoutMs) {
-            review.problem("heartbeat.interval.ms=" + heartbeatIntervalMs + ": must be less than session.timeout.ms="
-                    + sessionTimeoutMs);
+            validation.problem("heartbeat.interval.ms=" + heartbeatIntervalMs
+                    + ": must be less than session.timeout.ms=" + sessionTimeoutMs);
         }
         return new ConsumerGroupConfig(
                 groupId,
                 settings.findString("group.instance.id"),
-                assignors(settings, review),
+                assignors(settings, validation),
                 sessionTimeoutMs,
                 heartbeatIntervalMs,
                 settings.getInt("max.poll.interval.ms"),
@@ -72,21 +72,21 @@ public record ConsumerGroupConfig(
                 settings.getBoolean("exclude.internal.topics"));
     }
 
-    private static List<String> assignors(Settings settings, Review review) {
+    private static List<String> assignors(Settings settings, ConfigValidation validation) {
         List<String> names = new ArrayList<>();
         for (String text : settings.getList("partition.assignment.strategy")) {
             String name = ASSIGNORS.get(text);
             if (name == null) {
-                review.problem("partition.assignment.strategy=" + text
+                validation.problem("partition.assignment.strategy=" + text
                         + ": must be range, roundrobin, sticky or cooperative-sticky");
             } else if (names.contains(name)) {
-                review.problem("partition.assignment.strategy=" + text + ": is named twice");
+                validation.problem("partition.assignment.strategy=" + text + ": is named twice");
             } else {
                 names.add(name);
             }
         }
-        if (names.isEmpty() && review.clean()) {
-            review.problem("partition.assignment.strategy=: must name at least one");
+        if (names.isEmpty() && validation.clean()) {
+            validation.problem("partition.assignment.strategy=: must name at least one");
         }
         return List.copyOf(names);
     }

@@ -19,12 +19,12 @@ final class ListenerParser {
     private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
     private final Settings settings;
-    private final Review review;
+    private final ConfigValidation validation;
     private final Map<String, SecurityProtocol> protocols = new HashMap<>();
 
-    ListenerParser(Settings settings, Review review) {
+    ListenerParser(Settings settings, ConfigValidation validation) {
         this.settings = settings;
-        this.review = review;
+        this.validation = validation;
         for (String pair : settings.getList("listener.security.protocol.map")) {
             addProtocol(pair);
         }
@@ -34,10 +34,10 @@ final class ListenerParser {
         int colon = pair.indexOf(':');
         SecurityProtocol protocol = colon < 0 ? null : protocolOf(pair.substring(colon + 1));
         if (protocol == null) {
-            review.problem("listener.security.protocol.map=" + pair
+            validation.problem("listener.security.protocol.map=" + pair
                     + ": must be NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
         } else if (protocols.put(upper(pair.substring(0, colon)), protocol) != null) {
-            review.problem("listener.security.protocol.map=" + pair + ": this listener is mapped twice");
+            validation.problem("listener.security.protocol.map=" + pair + ": this listener is mapped twice");
         }
     }
 
@@ -56,11 +56,11 @@ final class ListenerParser {
         Set<String> addresses = new HashSet<>();
         for (Endpoint endpoint : endpoints) {
             if (endpoint.port() != 0 && !addresses.add(endpoint.hostAndPort())) {
-                review.problem("listeners=" + endpoint + ": another listener has this address");
+                validation.problem("listeners=" + endpoint + ": another listener has this address");
             }
         }
-        if (endpoints.isEmpty() && review.clean()) {
-            review.problem("listeners=: a broker needs at least one, such as PLAINTEXT://localhost:9092");
+        if (endpoints.isEmpty() && validation.clean()) {
+            validation.problem("listeners=: a broker needs at least one, such as PLAINTEXT://localhost:9092");
         }
         return endpoints;
     }
@@ -72,12 +72,12 @@ final class ListenerParser {
         listeners.forEach(listener -> bound.add(listener.listener()));
         for (Endpoint endpoint : advertised) {
             if (ANY_ADDRESS.contains(endpoint.host())) {
-                review.problem("advertised.listeners=" + endpoint + ": clients cannot connect to " + endpoint.host()
+                validation.problem("advertised.listeners=" + endpoint + ": clients cannot connect to " + endpoint.host()
                         + "; set advertised.listeners to a name or address they can reach, such as "
                         + endpoint.listener() + "://localhost:" + endpoint.port());
             }
             if (!bound.contains(endpoint.listener())) {
-                review.problem("advertised.listeners=" + endpoint + ": listeners has no such listener");
+                validation.problem("advertised.listeners=" + endpoint + ": listeners has no such listener");
             }
         }
         return advertised;
@@ -87,13 +87,13 @@ final class ListenerParser {
     String interBroker(List<Endpoint> advertised) {
         String name = settings.findString("inter.broker.listener.name");
         if (name != null && settings.isSet("security.inter.broker.protocol")) {
-            review.problem("inter.broker.listener.name=" + name
+            validation.problem("inter.broker.listener.name=" + name
                     + ": cannot be set together with security.inter.broker.protocol");
         }
         String wanted = name == null ? settings.getString("security.inter.broker.protocol") : upper(name);
         if (advertised.stream().noneMatch(endpoint -> endpoint.listener().equals(wanted))) {
             String key = name == null ? "security.inter.broker.protocol" : "inter.broker.listener.name";
-            review.problem(key + "=" + wanted + ": no advertised listener has this name");
+            validation.problem(key + "=" + wanted + ": no advertised listener has this name");
             return "";
         }
         return wanted;
@@ -106,7 +106,7 @@ final class ListenerParser {
             Endpoint endpoint = endpoint(key, text);
             if (endpoint != null) {
                 if (!names.add(endpoint.listener())) {
-                    review.problem(key + "=" + text + ": this listener appears twice");
+                    validation.problem(key + "=" + text + ": this listener appears twice");
                 }
                 endpoints.add(endpoint);
             }
@@ -117,13 +117,13 @@ final class ListenerParser {
     private @Nullable Endpoint endpoint(String key, String text) {
         Matcher matcher = ENDPOINT.matcher(text);
         if (!matcher.matches() || Integer.parseInt(matcher.group(4)) > 65_535) {
-            review.problem(key + "=" + text + ": must be NAME://host:port");
+            validation.problem(key + "=" + text + ": must be NAME://host:port");
             return null;
         }
         String name = upper(matcher.group(1));
         SecurityProtocol protocol = protocols.get(name);
         if (protocol == null) {
-            review.problem(key + "=" + text + ": listener.security.protocol.map has no protocol for " + name);
+            validation.problem(key + "=" + text + ": listener.security.protocol.map has no protocol for " + name);
             return null;
         }
         String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);

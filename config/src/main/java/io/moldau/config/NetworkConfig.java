@@ -60,14 +60,14 @@ public record NetworkConfig(
                 && listeners.stream().anyMatch(endpoint -> !isBetweenBrokers(endpoint.listener()));
     }
 
-    static NetworkConfig of(Settings settings, Review review) {
-        ListenerParser parser = new ListenerParser(settings, review);
+    static NetworkConfig of(Settings settings, ConfigValidation validation) {
+        ListenerParser parser = new ListenerParser(settings, validation);
         List<Endpoint> listeners = parser.listeners();
         List<Endpoint> advertised = parser.advertised(listeners);
         long queuedBytes = settings.getLong("queued.max.request.bytes");
         int requestBytes = settings.getInt("socket.request.max.bytes");
         if (queuedBytes > 0 && queuedBytes < requestBytes) {
-            review.problem("queued.max.request.bytes=" + queuedBytes
+            validation.problem("queued.max.request.bytes=" + queuedBytes
                     + ": must hold one request of socket.request.max.bytes=" + requestBytes);
         }
         String controlPlane = settings.findString("control.plane.listener.name");
@@ -85,13 +85,13 @@ public record NetworkConfig(
                 settings.getInt("max.connections"),
                 QuotaConfig.of(settings, listeners),
                 settings.getInt("max.connections.per.ip"),
-                overrides(settings.getList("max.connections.per.ip.overrides"), review),
+                overrides(settings.getList("max.connections.per.ip.overrides"), validation),
                 settings.getLong("connections.max.idle.ms"),
                 settings.getInt("max.incremental.fetch.session.cache.slots"),
                 settings.getInt("fetch.max.bytes"));
     }
 
-    private static Map<String, Integer> overrides(List<String> pairs, Review review) {
+    private static Map<String, Integer> overrides(List<String> pairs, ConfigValidation validation) {
         Map<String, Integer> limits = new HashMap<>();
         for (String pair : pairs) {
             int colon = pair.lastIndexOf(':');
@@ -99,11 +99,12 @@ public record NetworkConfig(
                 String address = pair.substring(0, colon).trim();
                 limits.put(address, Integer.valueOf(pair.substring(colon + 1).trim()));
                 if (!ADDRESS.matcher(address).matches()) {
-                    review.warning("max.connections.per.ip.overrides=" + pair + ": has no effect, as host names are not"
-                            + " resolved; write the address in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1");
+                    validation.warning(
+                            "max.connections.per.ip.overrides=" + pair + ": has no effect, as host names are not"
+                                    + " resolved; write the address in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1");
                 }
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
-                review.problem("max.connections.per.ip.overrides=" + pair + ": must be host:limit");
+                validation.problem("max.connections.per.ip.overrides=" + pair + ": must be host:limit");
             }
         }
         return Map.copyOf(limits);

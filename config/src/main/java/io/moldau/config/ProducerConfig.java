@@ -54,15 +54,15 @@ public record ProducerConfig(
      * @throws ConfigException with every problem, if there is any
      */
     public static ProducerConfig of(Map<String, String> properties) {
-        Review review = new Review();
-        review.values(KeyTable.producer(), properties);
-        review.throwIfRefused();
+        ConfigValidation validation = new ConfigValidation();
+        validation.values(KeyTable.producer(), properties);
+        validation.throwIfRefused();
         Settings settings = Settings.of(KeyTable.producer(), properties);
         String codec = settings.getString("compression.type");
         ProducerConfig config = new ProducerConfig(
-                ClientConfig.of(settings, review),
+                ClientConfig.of(settings, validation),
                 acks(settings),
-                idempotent(settings, review),
+                idempotent(settings, validation),
                 settings.getInt("retries"),
                 settings.getInt("max.in.flight.requests.per.connection"),
                 codec,
@@ -72,16 +72,16 @@ public record ProducerConfig(
                 settings.getLong("buffer.memory"),
                 settings.getLong("max.block.ms"),
                 settings.getInt("max.request.size"),
-                deliveryTimeoutMs(settings, review),
+                deliveryTimeoutMs(settings, validation),
                 settings.getBoolean("partitioner.ignore.keys"),
                 settings.findString("transactional.id"),
                 settings.getInt("transaction.timeout.ms"),
-                review.warnings());
+                validation.warnings());
         if (config.transactionalId() != null && !config.idempotent()) {
-            review.problem(
+            validation.problem(
                     "transactional.id=" + config.transactionalId() + ": needs enable.idempotence=true, and acks=all");
         }
-        review.throwIfRefused();
+        validation.throwIfRefused();
         return config;
     }
 
@@ -91,46 +91,46 @@ public record ProducerConfig(
     }
 
     /** On unless another setting excludes it; an explicit true together with such a setting is a problem. */
-    private static boolean idempotent(Settings settings, Review review) {
+    private static boolean idempotent(Settings settings, ConfigValidation validation) {
         boolean wanted = settings.getBoolean("enable.idempotence");
         boolean explicit = settings.isSet("enable.idempotence");
         boolean possible = true;
         if (acks(settings) != -1) {
             possible = false;
-            refuseIf(wanted && explicit, review, "acks=" + settings.getString("acks") + ": must be all");
+            refuseIf(wanted && explicit, validation, "acks=" + settings.getString("acks") + ": must be all");
         }
         if (settings.getInt("retries") == 0) {
             possible = false;
-            refuseIf(wanted && explicit, review, "retries=0: must be at least 1");
+            refuseIf(wanted && explicit, validation, "retries=0: must be at least 1");
         }
         int inFlight = settings.getInt("max.in.flight.requests.per.connection");
         if (inFlight > MAX_IN_FLIGHT_IDEMPOTENT) {
             possible = false;
             refuseIf(
                     wanted,
-                    review,
+                    validation,
                     "max.in.flight.requests.per.connection=" + inFlight + ": must be at most "
                             + MAX_IN_FLIGHT_IDEMPOTENT);
         }
         return wanted && possible;
     }
 
-    private static void refuseIf(boolean refused, Review review, String problem) {
+    private static void refuseIf(boolean refused, ConfigValidation validation, String problem) {
         if (refused) {
-            review.problem(problem + ", as enable.idempotence=true");
+            validation.problem(problem + ", as enable.idempotence=true");
         }
     }
 
     /** At least linger.ms plus request.timeout.ms: a lower default is raised, a lower explicit value is a problem. */
-    private static int deliveryTimeoutMs(Settings settings, Review review) {
+    private static int deliveryTimeoutMs(Settings settings, ConfigValidation validation) {
         int timeoutMs = settings.getInt("delivery.timeout.ms");
         long leastMs = settings.getLong("linger.ms") + settings.getInt("request.timeout.ms");
         if (timeoutMs >= leastMs) {
             return timeoutMs;
         }
         if (settings.isSet("delivery.timeout.ms")) {
-            review.problem("delivery.timeout.ms=" + timeoutMs + ": must be at least linger.ms + request.timeout.ms = "
-                    + leastMs);
+            validation.problem("delivery.timeout.ms=" + timeoutMs
+                    + ": must be at least linger.ms + request.timeout.ms = " + leastMs);
         }
         return (int) Math.min(leastMs, Integer.MAX_VALUE);
     }

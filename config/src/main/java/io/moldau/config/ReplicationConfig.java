@@ -29,11 +29,11 @@ public record ReplicationConfig(
     private static final String RACK_AWARE = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
     private static final String LEADER_ONLY = "org.apache.kafka.common.replica.LeaderSelector";
 
-    static ReplicationConfig of(Settings settings, Review review) {
+    static ReplicationConfig of(Settings settings, ConfigValidation validation) {
         long maxLagMs = settings.getLong("replica.lag.time.max.ms");
         int maxWaitMs = settings.getInt("replica.fetch.wait.max.ms");
         if (maxWaitMs > maxLagMs) {
-            review.problem("replica.fetch.wait.max.ms=" + maxWaitMs + ": must be at most replica.lag.time.max.ms="
+            validation.problem("replica.fetch.wait.max.ms=" + maxWaitMs + ": must be at most replica.lag.time.max.ms="
                     + maxLagMs + ", or followers leave the ISR while they wait");
         }
         return new ReplicationConfig(
@@ -45,12 +45,12 @@ public record ReplicationConfig(
                 settings.getInt("replica.fetch.backoff.ms"),
                 settings.getInt("replica.socket.timeout.ms"),
                 settings.getInt("replica.socket.receive.buffer.bytes"),
-                sendsToRacks(settings.findString("replica.selector.class"), review));
+                sendsToRacks(settings.findString("replica.selector.class"), validation));
     }
 
-    private static boolean sendsToRacks(@Nullable String selector, Review review) {
+    private static boolean sendsToRacks(@Nullable String selector, ConfigValidation validation) {
         if (selector != null && !selector.equals(RACK_AWARE) && !selector.equals(LEADER_ONLY)) {
-            review.problem("replica.selector.class=" + selector + ": must be " + RACK_AWARE + " or " + LEADER_ONLY);
+            validation.problem("replica.selector.class=" + selector + ": must be " + RACK_AWARE + " or " + LEADER_ONLY);
         }
         return RACK_AWARE.equals(selector);
     }

@@ -41,7 +41,7 @@ public final class Settings {
     }
 
     /** These settings of a broker, overridden by its dynamic settings. The caller has removed invalid ones. */
-    Settings under(BrokerOverrides overrides) {
+    Settings withOverrides(BrokerOverrides overrides) {
         Map<String, String> properties = layers.get(layers.size() - 1).values();
         return new Settings(
                 table,
@@ -119,11 +119,11 @@ public final class Settings {
      * @throws ConfigException that names them
      */
     public void requireSupported() {
-        Review review = new Review();
+        ConfigValidation validation = new ConfigValidation();
         layers.forEach(layer -> layer.values()
                 .forEach((name, value) ->
-                        table.findOrUnknown(name).refusal(value).ifPresent(review::problem)));
-        review.throwIfRefused();
+                        table.findOrUnknown(name).refusal(value).ifPresent(validation::problem)));
+        validation.throwIfRefused();
     }
 
     /** The values set by the strongest source: a topic's overrides, a broker's properties. Without defaults. */
@@ -224,9 +224,8 @@ public final class Settings {
     }
 
     /**
-     * One key as clients of Kafka see it: a topic's with the value in force, a broker's with the value under this name,
-     * which is none for log.retention.ms where log.retention.hours is set. The synonyms of a broker's key begin with
-     * the key itself: a value in hours alone is the source of nothing.
+     * One key as DescribeConfigs shows it. A topic's key has the value in force. A broker's key has only the value set
+     * under its own name: if only log.retention.hours is set, log.retention.ms has no value and no synonyms.
      */
     public ConfigEntry entry(ConfigKey key) {
         List<Candidate> candidates = candidates(key).stream()

@@ -20,12 +20,12 @@ public record StorageConfig(
         long producerIdCheckIntervalMs,
         CleanerConfig cleaner) {
 
-    static StorageConfig of(Settings settings, Review review) {
+    static StorageConfig of(Settings settings, ConfigValidation validation) {
         List<String> directories = settings.getList("log.dirs");
         if (directories.isEmpty() || directories.contains("")) {
-            review.problem("log.dirs=" + String.join(",", directories) + ": must name at least one directory");
+            validation.problem("log.dirs=" + String.join(",", directories) + ": must name at least one directory");
         } else if (directories.stream().distinct().count() < directories.size()) {
-            review.problem("log.dirs=" + String.join(",", directories) + ": names a directory twice");
+            validation.problem("log.dirs=" + String.join(",", directories) + ": names a directory twice");
         }
         return new StorageConfig(
                 directories,

@@ -23,7 +23,7 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
         return servers == null;
     }
 
-    static ZooKeeperConfig of(Settings settings, Review review) {
+    static ZooKeeperConfig of(Settings settings, ConfigValidation validation) {
         String connect = settings.findString("zookeeper.connect");
         String servers = null;
         String chroot = "";
@@ -32,12 +32,12 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
             servers = slash < 0 ? connect : connect.substring(0, slash);
             chroot = slash < 0 || slash == connect.length() - 1 ? "" : connect.substring(slash);
             if (servers.isBlank() || !CHROOT.matcher(chroot).matches()) {
-                review.problem(
+                validation.problem(
                         "zookeeper.connect=" + connect + ": must be host:port,host:port or host:port,host:port/path");
             }
         }
         if (connect == null && settings.getBoolean("zookeeper.ssl.client.enable")) {
-            review.problem(
+            validation.problem(
                     "zookeeper.ssl.client.enable=true: the embedded ZooKeeper has no TLS; set zookeeper.connect");
         }
         return new ZooKeeperConfig(

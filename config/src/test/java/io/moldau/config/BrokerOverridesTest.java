@@ -16,9 +16,9 @@ class BrokerOverridesTest {
     private static final BrokerConfig PROPERTIES =
             BrokerConfig.of(Map.of("log.retention.hours", "1", "log.segment.bytes", "1000"));
 
-    private static BrokerConfig under(Map<String, String> own, Map<String, String> defaults) {
+    private static BrokerConfig withOverrides(Map<String, String> own, Map<String, String> defaults) {
         List<String> ignored = new ArrayList<>();
-        BrokerConfig config = PROPERTIES.under(new BrokerOverrides(own, defaults), ignored::add);
+        BrokerConfig config = PROPERTIES.withOverrides(new BrokerOverrides(own, defaults), ignored::add);
         assertThat(ignored).isEmpty();
         return config;
     }
@@ -29,7 +29,7 @@ class BrokerOverridesTest {
 
     @Test
     void ownSettingsOverrideClusterDefaultsOverrideProperties() {
-        BrokerConfig config = under(Map.of("log.segment.bytes", "3000"), Map.of("log.segment.bytes", "2000"));
+        BrokerConfig config = withOverrides(Map.of("log.segment.bytes", "3000"), Map.of("log.segment.bytes", "2000"));
 
         assertThat(entry(config, "log.segment.bytes").value()).isEqualTo("3000");
         assertThat(entry(config, "log.segment.bytes").source()).isEqualTo(ConfigSource.DYNAMIC_BROKER_CONFIG);
@@ -40,7 +40,7 @@ class BrokerOverridesTest {
                         new Synonym("log.segment.bytes", "1000", ConfigSource.STATIC_BROKER_CONFIG),
                         new Synonym("log.segment.bytes", "1073741824", ConfigSource.DEFAULT_CONFIG));
         assertThat(TopicConfig.of(Map.of(), config).segments().maxBytes()).isEqualTo(3000);
-        assertThat(TopicConfig.of(Map.of(), under(Map.of(), Map.of("log.segment.bytes", "2000")))
+        assertThat(TopicConfig.of(Map.of(), withOverrides(Map.of(), Map.of("log.segment.bytes", "2000")))
                         .segments()
                         .maxBytes())
                 .isEqualTo(2000);
@@ -48,7 +48,7 @@ class BrokerOverridesTest {
 
     @Test
     void aClusterDefaultInMsOverridesAPropertyInHours() {
-        BrokerConfig config = under(Map.of(), Map.of("log.retention.ms", "5"));
+        BrokerConfig config = withOverrides(Map.of(), Map.of("log.retention.ms", "5"));
 
         assertThat(TopicConfig.of(Map.of(), config).retention().maxAgeMs()).isEqualTo(5);
         ConfigEntry topic = TopicConfig.of(Map.of(), config)
@@ -61,9 +61,9 @@ class BrokerOverridesTest {
 
     @Test
     void newOverridesReplaceAllEarlierOnes() {
-        BrokerConfig first = under(Map.of("message.max.bytes", "7"), Map.of());
+        BrokerConfig first = withOverrides(Map.of("message.max.bytes", "7"), Map.of());
         List<String> ignored = new ArrayList<>();
-        BrokerConfig second = first.under(BrokerOverrides.NONE, ignored::add);
+        BrokerConfig second = first.withOverrides(BrokerOverrides.NONE, ignored::add);
 
         assertThat(entry(first, "message.max.bytes").value()).isEqualTo("7");
         assertThat(entry(second, "message.max.bytes").isDefault()).isTrue();
@@ -72,7 +72,7 @@ class BrokerOverridesTest {
 
     @Test
     void clusterDefaultsCanBeDescribedAlone() {
-        BrokerConfig config = under(
+        BrokerConfig config = withOverrides(
                 Map.of("log.segment.bytes", "3000", "min.insync.replicas", "2"), Map.of("log.segment.bytes", "2000"));
 
         List<ConfigEntry> defaults = config.settings().entriesOf(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
@@ -90,7 +90,8 @@ class BrokerOverridesTest {
     @Test
     void replicationRatesAreDynamicOnly() {
         String rate = "leader.replication.throttled.rate";
-        BrokerConfig config = under(Map.of(rate, "5"), Map.of(rate, "6", "follower.replication.throttled.rate", "7"));
+        BrokerConfig config =
+                withOverrides(Map.of(rate, "5"), Map.of(rate, "6", "follower.replication.throttled.rate", "7"));
         BrokerConfig fromFile = BrokerConfig.of(Map.of(rate, "5"));
 
         assertThat(config.throttle()).isEqualTo(new ThrottleConfig(11, 1_000, 5, 7));
@@ -160,7 +161,7 @@ class BrokerOverridesTest {
     void allValidStoredSettingsAreDescribed() {
         List<String> ignored = new ArrayList<>();
 
-        BrokerConfig config = PROPERTIES.under(
+        BrokerConfig config = PROPERTIES.withOverrides(
                 new BrokerOverrides(
                         Map.of(
                                 "num.io.threads", "9",
@@ -194,7 +195,7 @@ class BrokerOverridesTest {
         List<String> ignored = new ArrayList<>();
         Map<String, String> stored = Map.of("listeners", "SSL://:9", "log.segment.bytes", "77");
 
-        BrokerConfig config = PROPERTIES.under(new BrokerOverrides(stored, Map.of()), ignored::add);
+        BrokerConfig config = PROPERTIES.withOverrides(new BrokerOverrides(stored, Map.of()), ignored::add);
 
         assertThat(entry(config, "listeners").value()).isEqualTo("SSL://:9");
         assertThat(config.network().listeners()).hasToString("[PLAINTEXT://:9092]");

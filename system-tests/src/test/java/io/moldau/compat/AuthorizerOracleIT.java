@@ -80,7 +80,7 @@ class AuthorizerOracleIT {
             AclFeed feed = new AclFeed(store, new AuthorizerConfig(true, Set.of("User:root"), open));
             BrokerLifecycle lifecycle = new BrokerLifecycle(store, loop, new Random(1));
             CompletableFuture<Boolean> read = new CompletableFuture<>();
-            lifecycle.start(id -> lifecycle.follow(feed, () -> read.complete(true)));
+            lifecycle.start(id -> lifecycle.watch(feed, () -> read.complete(true)));
             assertThat(read).succeedsWithin(Limits.HANG);
             for (int size : SIZES) {
                 List<AclBinding> added = Stream.generate(this::acl)

@@ -160,18 +160,18 @@ public final class SimNode {
         Timeline timeline = world.timeline();
         SimProcess started = new SimProcess(host(), timeline, clock);
         process = started;
-        SimLoop home = started.loop("home");
+        SimLoop controllerLoop = started.loop("home");
         List<SimLoop> loops = IntStream.rangeClosed(0, timeline.chance().nextInt(MAX_LOOPS))
                 .mapToObj(number -> started.loop("loop" + number))
                 .toList();
         BrokerConfig config = BrokerConfig.of(settings);
-        SimStore connected =
-                world.zooKeeper().connect(host(), home, config.zooKeeper().sessionTimeoutMs());
+        SimStore connected = world.zooKeeper()
+                .connect(host(), controllerLoop, config.zooKeeper().sessionTimeoutMs());
         store = connected;
         BrokerPorts ports = new BrokerPorts(
                 clock,
                 started.newChance(),
-                home,
+                controllerLoop,
                 loops,
                 loops,
                 started.background(),

@@ -1,10 +1,10 @@
 package io.moldau.cli.coordinator;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.CoordinatorDescription;
 import io.moldau.admin.CoordinatorDescription.CheckpointDescription;
 import io.moldau.admin.CoordinatorDescription.RecoveryDescription;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.AdminCommand;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
@@ -61,7 +61,7 @@ public final class CoordinatorDescribe extends AdminCommand {
                 "recovered_from",
                 "replayed",
                 "recovery_ms");
-        Answers<List<CoordinatorDescription>> replicas =
+        PartialResult<List<CoordinatorDescription>> replicas =
                 ClusterOptions.await(admin.coordinators().describe());
         List<CoordinatorDescription> shown =
                 replicas.found().stream().filter(this::isWanted).toList();

@@ -1,12 +1,12 @@
 package io.moldau.cli.diagnosis;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Answered;
@@ -172,9 +172,9 @@ final class FactCollector {
         Map<TopicPartition, Long> recent =
                 awaitOr("how fast logs grow", admin.logs().offsetsAt(led, sinceMs), Map.of());
         Map<TopicPartition, Long> ends = awaitOr(
-                "the ends of the logs", admin.logs().ends(recent.keySet()).thenApply(Answers::all), Map.of());
+                "the ends of the logs", admin.logs().ends(recent.keySet()).thenApply(PartialResult::all), Map.of());
         Map<TopicPartition, Long> starts = awaitOr(
-                "the starts of the logs", admin.logs().starts(recent.keySet()).thenApply(Answers::all), Map.of());
+                "the starts of the logs", admin.logs().starts(recent.keySet()).thenApply(PartialResult::all), Map.of());
         Map<TopicPartition, Long> sizes = new HashMap<>();
         directories.forEach(directory ->
                 directory.replicas().forEach((name, replica) -> sizes.merge(name, replica.bytes(), Math::max)));
@@ -282,7 +282,7 @@ final class FactCollector {
     }
 
     private Map<TopicPartition, Long> leaderEnds(Set<TopicPartition> partitions) {
-        return awaitOr("the ends of the logs", admin.logs().ends(partitions).thenApply(Answers::all), Map.of());
+        return awaitOr("the ends of the logs", admin.logs().ends(partitions).thenApply(PartialResult::all), Map.of());
     }
 
     private Map<Integer, Map<TopicPartition, Long>> ends(Map<Integer, List<TopicPartition>> replicas) {

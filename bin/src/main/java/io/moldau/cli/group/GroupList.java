@@ -1,8 +1,8 @@
 package io.moldau.cli.group;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.AdminCommand;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
@@ -41,7 +41,8 @@ public final class GroupList extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         List<String> wanted = states.stream().map(GroupList::state).toList();
-        Answers<List<GroupListing>> groups = ClusterOptions.await(admin.groups().list());
+        PartialResult<List<GroupListing>> groups =
+                ClusterOptions.await(admin.groups().list());
         GroupReport.list(groups.found().stream()
                         .filter(group -> wanted.isEmpty() || wanted.contains(group.state()))
                         .toList())

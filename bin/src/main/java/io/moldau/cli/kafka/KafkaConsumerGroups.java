@@ -1,11 +1,11 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
@@ -111,7 +111,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     @Override
     int run(Admin admin, Console console) {
         if (action.list) {
-            Answers<List<GroupListing>> found =
+            PartialResult<List<GroupListing>> found =
                     ClusterOptions.await(admin.groups().list());
             list(found.found(), console.out());
             found.checkComplete();

@@ -1,9 +1,9 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
@@ -54,7 +54,7 @@ public final class KafkaLogDirs extends KafkaCommand {
         }
         Set<Integer> chosen = new TreeSet<>(brokers.isEmpty() ? live : brokers);
         console.out().println("Querying brokers for log directories information");
-        Answers<List<LogDirDescription>> answers =
+        PartialResult<List<LogDirDescription>> answers =
                 ClusterOptions.await(admin.logs().directories());
         SortedMap<Integer, String> silent = new TreeMap<>(answers.missing());
         silent.keySet().retainAll(chosen);
@@ -75,7 +75,7 @@ public final class KafkaLogDirs extends KafkaCommand {
         document.put("brokers", found);
         document.put("version", 1);
         Json.print(document, console.out());
-        new Answers<>(found, silent).checkComplete();
+        new PartialResult<>(found, silent).checkComplete();
         return 0;
     }
 

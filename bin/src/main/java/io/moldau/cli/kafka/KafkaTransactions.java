@@ -1,7 +1,7 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.ProducerDescription;
 import io.moldau.admin.TransactionDescription;
 import io.moldau.admin.TransactionListing;
@@ -97,7 +97,7 @@ public final class KafkaTransactions extends KafkaCommand {
 
     private void list(Admin admin, Console console) {
         Columns columns = Columns.tabbed("TransactionalId", "Coordinator", "ProducerId", "TransactionState");
-        Answers<List<TransactionListing>> found =
+        PartialResult<List<TransactionListing>> found =
                 ClusterOptions.await(admin.transactions().list());
         for (TransactionListing each : found.found()) {
             if (durationMs < 0 || isOpenFor(admin, each)) {

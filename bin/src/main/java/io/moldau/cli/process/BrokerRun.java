@@ -129,7 +129,7 @@ final class BrokerRun {
         return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
     }
 
-    /** Waits for ever: a signal ends the process, and the shutdown hook stops the brokers. */
+    /** Waits forever: a signal ends the process, and the shutdown hook stops the brokers. */
     private static void awaitEnd() {
         try {
             new CountDownLatch(1).await();

@@ -26,7 +26,7 @@ public final class BrokerStart implements Callable<Integer> {
     @Parameters(paramLabel = "<server.properties>", description = "Its configuration")
     private Path file = Path.of("");
 
-    @Option(names = "--override", paramLabel = "<key=value>", description = "Beats the file; may be repeated")
+    @Option(names = "--override", paramLabel = "<key=value>", description = "Overrides the file; may be repeated")
     private List<String> overrides = new ArrayList<>();
 
     private final Console console;

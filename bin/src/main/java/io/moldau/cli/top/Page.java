@@ -1,8 +1,8 @@
 package io.moldau.cli.top;
 
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.TopicDescription;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -55,7 +55,7 @@ record Page(Sample before, Sample now) {
         document.put("groups", groupListing(groups(byName).stream()).maps());
         document.put(
                 "missing",
-                ClusterReport.missing(new Answers<>(now, now.missing())).maps());
+                ClusterReport.missing(new PartialResult<>(now, now.missing())).maps());
         return document;
     }
 

@@ -1,9 +1,9 @@
 package io.moldau.cli.top;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
@@ -37,15 +37,16 @@ record Sample(
                         .map(partition -> new TopicPartition(topic.name(), partition.partition())))
                 .toList();
         Instant at = clock.instant();
-        CompletableFuture<Answers<Map<TopicPartition, Long>>> ends =
+        CompletableFuture<PartialResult<Map<TopicPartition, Long>>> ends =
                 admin.logs().ends(partitions);
-        Answers<List<GroupListing>> groups = ClusterOptions.await(admin.groups().list());
+        PartialResult<List<GroupListing>> groups =
+                ClusterOptions.await(admin.groups().list());
         Map<String, CompletableFuture<Map<TopicPartition, Long>>> requests = new TreeMap<>();
         groups.found()
                 .forEach(group -> requests.put(group.group(), admin.groups().committed(group.group())));
         Map<String, Map<TopicPartition, Long>> committed = new TreeMap<>();
         requests.forEach((group, request) -> committed.put(group, ClusterOptions.await(request)));
-        Answers<Map<TopicPartition, Long>> known = ClusterOptions.await(ends);
+        PartialResult<Map<TopicPartition, Long>> known = ClusterOptions.await(ends);
         SortedMap<Integer, String> missing = new TreeMap<>(groups.missing());
         missing.putAll(known.missing());
         return new Sample(at, cluster, known.found(), groups.found(), committed, missing);

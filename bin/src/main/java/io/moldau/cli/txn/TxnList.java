@@ -1,7 +1,7 @@
 package io.moldau.cli.txn;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Answers;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.TransactionListing;
 import io.moldau.cli.AdminCommand;
 import io.moldau.cli.ClusterOptions;
@@ -32,7 +32,7 @@ public final class TxnList extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         Listing listing = new Listing("transactional_id", "state", "producer_id", "coordinator");
-        Answers<List<TransactionListing>> transactions =
+        PartialResult<List<TransactionListing>> transactions =
                 ClusterOptions.await(admin.transactions().list());
         transactions.found().stream().filter(each -> !open || each.isOpen()).forEach(each -> row(listing, each));
         listing.print(format.format(), console.out());

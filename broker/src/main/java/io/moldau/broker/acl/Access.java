@@ -36,7 +36,7 @@ public final class Access {
     /** The authorized operations in a response whose client did not request them. */
     public static final int NOT_REQUESTED = Integer.MIN_VALUE;
 
-    /** One request can name 100,000 resources, and so many lines would displace those of other clients. */
+    /** One request can name 100,000 resources, and this many lines would displace those of other clients. */
     static final int MAX_LOGGED_DENIALS = 100;
 
     private static final Logger AUDIT = LoggerFactory.getLogger(LOGGER);

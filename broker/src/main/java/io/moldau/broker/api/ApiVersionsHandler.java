@@ -30,7 +30,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     private final Supplier<FinalizedFeatures> features;
     private final List<ApiVersion> offer;
-    private final List<ApiVersion> offerToOurs;
+    private final List<ApiVersion> offerToMoldau;
     private final ApiVersionsResponse refusal;
 
     /** @param features the cluster's finalized features; any thread */
@@ -38,7 +38,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
         this.features = features;
         ApiVersion own = new ApiVersion(api().id(), (short) lowestVersion(), (short) highestVersion());
         this.offer = offer(own, handlers.stream().filter(handler -> !handler.isOurs()));
-        this.offerToOurs = offer(own, handlers.stream());
+        this.offerToMoldau = offer(own, handlers.stream());
         this.refusal = ApiVersionsResponse.builder()
                 .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
                 .apiKeys(List.of(own))
@@ -73,7 +73,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
         FinalizedFeatures now = features.get();
         short level = (short) now.transactionVersion();
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
-                .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offerToOurs : offer)
+                .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offerToMoldau : offer)
                 .finalizedFeaturesEpoch(now.epoch());
         if (level > 0) {
             response.supportedFeatures(

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The certificates of one listener. New ones replace them only if the clients and brokers that accept the present
+ * The certificates of one listener. New ones replace them only if the clients and brokers that accept the current
  * ones will accept them, too. Any thread may {@link #get}; the other methods block, and one thread at a time calls
  * them.
  */
@@ -76,7 +76,7 @@ final class ListenerCertificates implements Supplier<TlsContext> {
     /**
      * The context that {@link #reload} would install.
      *
-     * @throws ConfigException if it would keep the present one because of a problem
+     * @throws ConfigException if it would keep the current one because of a problem
      */
     TlsContext verified(Settings broker) {
         TlsContext next = current.reload(SslConfig.ofListener(broker, listener), files);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * A controlled shutdown: before a clean shutdown, the controller moves leadership from this broker to other replicas,
  * so that clients hardly notice the stop. Before this broker sends the request, the other in-sync replicas copy the
  * acknowledged records that they lack, which usually takes one fetch. Some partitions may have no other in-sync replica
- * at the moment; this broker retries a few times, and then stops nevertheless. On the home loop; used once.
+ * at the moment; this broker retries a few times, and then stops nevertheless. On the controller loop; used once.
  */
 public final class ControlledShutdown {
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This broker's requests to the current controller, which it finds in the metadata that the controller sends. A request
  * is retried, with this controller or the next, until there is a response or its timeout expires. When this broker is
- * the controller, a request is a call within the process. On the home loop.
+ * the controller, a request is a call within the process. On the controller loop.
  *
  * <p>The connection stays open even without requests: when it closes and the controller's address refuses a new one,
  * the controller's process has ended, and another broker can become the controller before the ZooKeeper session
@@ -105,7 +105,7 @@ public final class ControllerChannel {
      * Sends a request to the controller.
      *
      * @param timeoutMs how long to retry
-     * @param callback runs once on the home loop; empty after a timeout, when the controller may or may not have
+     * @param callback runs once on the controller loop; empty after a timeout, when the controller may or may not have
      *     carried out the request
      */
     void send(ControllerCall call, long timeoutMs, Consumer<Optional<ApiMessage>> callback) {
@@ -224,7 +224,7 @@ public final class ControllerChannel {
         }
 
         @Override
-        public void onRoom() {
+        public void onCapacity() {
             sendWaiting();
         }
 

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the controller's LeaderAndIsr, UpdateMetadata, StopReplica and DescribeLogEnds requests, on the home loop. It
- * refuses those of a former controller, and those for an earlier registration of this broker. All requests wait until
- * this broker knows its own broker epoch: a request for its previous process must not make it a leader, since a crash
- * may have lost records that the previous process had.
+ * Handles the controller's LeaderAndIsr, UpdateMetadata, StopReplica and DescribeLogEnds requests, on the controller
+ * loop. It refuses those of a former controller, and those for an earlier registration of this broker. All requests
+ * wait until this broker knows its own broker epoch: a request for its previous process must not make it a leader,
+ * since a crash may have lost records that the previous process had.
  *
  * <p>A request waits until the one before it is answered, so that clients do not see a leader that has yet to open its
  * log.
@@ -57,7 +57,7 @@ public final class ControllerRequests {
     /** The controller epoch as last read from the store. */
     private int storedEpoch;
 
-    /** @param loop the home loop, which is also the store's */
+    /** @param loop the controller loop, which is also the store's */
     public ControllerRequests(int brokerId, Loop loop, MetadataStore store, MetadataCache metadata, Replicas replicas) {
         this.brokerId = brokerId;
         this.loop = loop;
@@ -69,7 +69,7 @@ public final class ControllerRequests {
     /**
      * Handles a request of a controller. Any thread may call.
      *
-     * @param respond receives the response on the home loop, when the request has taken effect
+     * @param respond receives the response on the controller loop, when the request has taken effect
      */
     public void handle(ApiMessage request, Consumer<ApiMessage> respond) {
         loop.run(() -> {

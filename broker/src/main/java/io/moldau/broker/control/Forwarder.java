@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Forwards clients' requests that only the controller can answer, unchanged, and returns its responses: a client may
  * send them to any broker. Each request has a connection of its own, because responses on one connection keep their
- * order and some of these requests take as long as their clients allow. On the home loop.
+ * order and some of these requests take as long as their clients allow. On the controller loop.
  */
 public final class Forwarder {
 
@@ -35,7 +35,7 @@ public final class Forwarder {
     private final MetadataCache metadata;
     private int inFlight;
 
-    /** Receives the outcome of a request: exactly one call, on the home loop. */
+    /** Receives the outcome of a request: exactly one call, on the controller loop. */
     public interface Listener {
 
         /** The controller has answered. */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the leaders' ISR proposals to the controller: one AlterPartition request is in flight, and proposals that
  * arrive meanwhile go into the next one. A leader has one proposal at a time, so there are at most as many as
- * partitions. On the home loop.
+ * partitions. On the controller loop.
  */
 public final class IsrRequests implements IsrChanges {
 
@@ -60,11 +60,11 @@ public final class IsrRequests implements IsrChanges {
 
     private record Key(Uuid topicId, int partition) {}
 
-    private record PendingProposal(IsrProposal proposal, Consumer<IsrAnswer> callback) {}
+    private record PendingProposal(IsrProposal proposal, Consumer<IsrResult> callback) {}
 
     /**
      * @param brokerEpoch of this broker's registration; read on the loop
-     * @param loop the home loop
+     * @param loop the controller loop
      */
     public IsrRequests(int brokerId, LongSupplier brokerEpoch, ControllerChannel controller, Loop loop) {
         this.brokerId = brokerId;
@@ -74,14 +74,14 @@ public final class IsrRequests implements IsrChanges {
     }
 
     @Override
-    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> callback) {
+    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrResult> callback) {
         loop.run(() -> {
             PendingProposal replaced =
                     waiting.put(new Key(topicId, partition.partition()), new PendingProposal(proposal, callback));
             if (replaced != null) {
                 // A leader waits for its own proposals, so this one belongs to an earlier leader epoch of the same
                 // partition.
-                replaced.callback().accept(IsrAnswer.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
+                replaced.callback().accept(IsrResult.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
             }
             sendNext();
         });
@@ -171,7 +171,7 @@ public final class IsrRequests implements IsrChanges {
             return false;
         }
         pending.callback()
-                .accept(new IsrAnswer(error, data.leaderId(), data.leaderEpoch(), data.isr(), data.partitionEpoch()));
+                .accept(new IsrResult(error, data.leaderId(), data.leaderEpoch(), data.isr(), data.partitionEpoch()));
         return true;
     }
 }

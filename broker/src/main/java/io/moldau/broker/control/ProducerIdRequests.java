@@ -11,7 +11,7 @@ import io.moldau.protocol.message.ApiMessage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Requests blocks of producer ids for this broker from the controller. On the home loop. */
+/** Requests blocks of producer ids for this broker from the controller. On the controller loop. */
 public final class ProducerIdRequests implements ProducerIds.Allocator {
 
     /** After this long without a controller, waiting producers get a retriable error. */

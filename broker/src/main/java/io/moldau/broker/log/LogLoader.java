@@ -260,7 +260,7 @@ public final class LogLoader {
     }
 
     private static void delete(Disk disk, Segment segment) throws IOException {
-        for (String path : segment.retire()) {
+        for (String path : segment.markDeleted()) {
             disk.delete(path);
         }
     }

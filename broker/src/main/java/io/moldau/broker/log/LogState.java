@@ -173,7 +173,7 @@ final class LogState {
             return;
         }
         try {
-            retire(segments.removeFrom(segments.floor(offset) + 1), limits);
+            markDeleted(segments.removeFrom(segments.floor(offset) + 1), limits);
             Segment last = segments.active();
             last.unseal();
             last.truncateTo(cursor, offset);
@@ -240,7 +240,7 @@ final class LogState {
     }
 
     private void replaceAllSegments(long baseOffset, TopicConfig.Segments limits, long nowMs) throws IOException {
-        retire(segments.all(), limits);
+        markDeleted(segments.all(), limits);
         // The retired segments stay in the list until there is another: the list is never empty.
         segments.replaceAll(createSegment(baseOffset, limits, nowMs));
     }
@@ -294,24 +294,24 @@ final class LogState {
         // The start offset first: no reader may look for a segment whose files are gone.
         raiseStart(newStart);
         producers.deletedBefore(segments.first().baseOffset());
-        retire(old, limits);
+        markDeleted(old, limits);
     }
 
     /** Replaces consecutive segments with their cleaned copy. */
     void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits) throws IOException {
         long endOffset = oldSegments.get(oldSegments.size() - 1).endOffset();
         draft.commit();
-        retire(oldSegments, limits);
+        markDeleted(oldSegments, limits);
         Segment cleaned = draft.putInPlace(endOffset, limits.maxIndexBytes());
         segments.replace(oldSegments, cleaned);
         producers.mergedBetween(cleaned.baseOffset(), endOffset);
     }
 
     /** Renames the files of segments now, so that no restart finds them, and deletes them after the topic's delay. */
-    private void retire(List<Segment> old, TopicConfig.Segments limits) throws IOException {
+    private void markDeleted(List<Segment> old, TopicConfig.Segments limits) throws IOException {
         var paths = new ArrayList<String>();
         for (Segment segment : old) {
-            paths.addAll(segment.retire());
+            paths.addAll(segment.markDeleted());
         }
         context.deleteLater(paths, limits.deleteDelayMs());
     }

@@ -31,7 +31,7 @@ public final class CurrentBrokerConfig implements Supplier<BrokerConfig> {
         this.properties = properties;
         this.stored = stored;
         this.overrides = overrides();
-        this.current = properties.under(overrides, problem -> LOG.warn("stored setting ignored: {}", problem));
+        this.current = properties.withOverrides(overrides, problem -> LOG.warn("stored setting ignored: {}", problem));
         stored.listen((entity, config) -> onConfig(entity));
     }
 
@@ -57,7 +57,7 @@ public final class CurrentBrokerConfig implements Supplier<BrokerConfig> {
                     stored.of(entity).size());
             BrokerOverrides before = overrides;
             overrides = overrides();
-            current = properties.under(overrides, problem -> LOG.warn("stored setting ignored: {}", problem));
+            current = properties.withOverrides(overrides, problem -> LOG.warn("stored setting ignored: {}", problem));
             overrides
                     .changedSince(before)
                     .forEach(name -> BrokerOverrides.caveatOf(name)

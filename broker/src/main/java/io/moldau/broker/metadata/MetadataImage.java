@@ -71,7 +71,7 @@ public record MetadataImage(
     }
 
     /** The error for a topic that is not in this image. */
-    public ErrorCode absence() {
+    public ErrorCode unknownTopicError() {
         return isComplete ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
     }
 

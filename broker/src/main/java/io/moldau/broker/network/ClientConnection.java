@@ -310,7 +310,7 @@ final class ClientConnection implements ConnectionHandler {
      * arriving, or a large one behind a slow one. To be called while memory is short: a few such clients could hold all
      * of it.
      */
-    void reviewMemory() {
+    void checkMemory() {
         boolean holds = connection != null && (connection.isReceiving() || unanswered.isHoldingLarge());
         if (held.isTooLong(holds)) {
             LOG.info("closing the connection of {}: its request holds memory that other connections need", peer);

@@ -1,6 +1,6 @@
 package io.moldau.broker.network;
 
-/** What is counted of the connections of a listener. */
+/** The metrics of the connections of a listener. */
 public enum ConnectionMetric {
     CREATED,
     CLOSED,

@@ -54,7 +54,7 @@ public final class DeprecatedRequests {
         }
     }
 
-    /** What is counted together. */
+    /** The key of a count. */
     public record Kind(ApiKey api, int version, Software software) {}
 
     private final ConcurrentMap<Kind, AtomicLong> counts = new ConcurrentHashMap<>();
@@ -66,9 +66,9 @@ public final class DeprecatedRequests {
     void count(ApiKey api, int version, Software software) {
         if (isDeprecated(api, version)) {
             Kind kind = new Kind(api, version, software);
-            boolean isOneMore = !counts.containsKey(kind) && counts.size() >= MAX_SOFTWARE;
+            boolean isOverLimit = !counts.containsKey(kind) && counts.size() >= MAX_SOFTWARE;
             counts.computeIfAbsent(
-                            isOneMore ? new Kind(api, version, Software.UNKNOWN) : kind, added -> new AtomicLong())
+                            isOverLimit ? new Kind(api, version, Software.UNKNOWN) : kind, added -> new AtomicLong())
                     .incrementAndGet();
         }
     }

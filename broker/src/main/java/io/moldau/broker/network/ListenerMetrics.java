@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is counted of the connections of one listener on one loop: what Kafka calls a network processor. That loop
+ * The metrics of the connections of one listener on one loop: what Kafka calls a network processor. That loop
  * counts; any thread reads.
  */
 public final class ListenerMetrics {

@@ -28,8 +28,8 @@ public final class RequestMetrics {
         }
     }
 
-    private static void increment(AtomicLongArray counts, int place) {
-        counts.setOpaque(place, counts.getPlain(place) + 1);
+    private static void increment(AtomicLongArray counts, int index) {
+        counts.setOpaque(index, counts.getPlain(index) + 1);
     }
 
     void addParked(int change) {

@@ -35,7 +35,7 @@ public final class SocketServer {
     private static final Logger LOG = LoggerFactory.getLogger(SocketServer.class);
 
     /** How often connections are checked for requests that hold memory while others wait for it. */
-    private static final long REVIEW_MS = 500;
+    private static final long MEMORY_CHECK_MS = 500;
 
     private final NetworkConfig config;
     private final Transport transport;
@@ -52,7 +52,7 @@ public final class SocketServer {
      */
     private final RequestMemory brokerMemory;
 
-    private final AtomicBoolean reviewing = new AtomicBoolean();
+    private final AtomicBoolean checkingMemory = new AtomicBoolean();
     private final long heapBytes;
     private final List<ListenerMetrics> metrics;
     private final Map<String, Transport.Listener> bound = new LinkedHashMap<>();
@@ -91,9 +91,9 @@ public final class SocketServer {
                         .mapToObj(loop -> new ListenerMetrics(endpoint.listener(), loop)))
                 .toList();
         long memoryBytes = requestMemory(config, heapBytes);
-        this.memory = new RequestMemory(memoryBytes, this::reviewMemory);
+        this.memory = new RequestMemory(memoryBytes, this::checkMemory);
         this.brokerMemory = config.isForBrokersAlone(config.interBrokerListener())
-                ? new RequestMemory(Math.max(memoryBytes / 4, config.maxRequestBytes()), this::reviewMemory)
+                ? new RequestMemory(Math.max(memoryBytes / 4, config.maxRequestBytes()), this::checkMemory)
                 : memory;
     }
 
@@ -257,13 +257,13 @@ public final class SocketServer {
     }
 
     /** A connection waits for memory: checks from now on that no request holds memory for too long. */
-    private void reviewMemory(Loop loop) {
-        if (reviewing.compareAndSet(false, true)) {
-            loop.schedule(REVIEW_MS, () -> {
-                reviewing.set(false);
-                connections.values().forEach(connection -> connection.loop().execute(connection::reviewMemory));
+    private void checkMemory(Loop loop) {
+        if (checkingMemory.compareAndSet(false, true)) {
+            loop.schedule(MEMORY_CHECK_MS, () -> {
+                checkingMemory.set(false);
+                connections.values().forEach(connection -> connection.loop().execute(connection::checkMemory));
                 if (memory.isShort() || brokerMemory.isShort()) {
-                    reviewMemory(loop);
+                    checkMemory(loop);
                 }
             });
         }

@@ -16,7 +16,7 @@ public interface IsrChanges {
      * @param callback receives the controller's answer, once, on any loop. The proposal is repeated until a controller
      *     answers, which may take long
      */
-    void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> callback);
+    void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrResult> callback);
 
     /**
      * A proposed ISR.
@@ -40,15 +40,15 @@ public interface IsrChanges {
      *
      * @param error NONE if the state below is in force; otherwise the state has no meaning
      */
-    record IsrAnswer(ErrorCode error, int leader, int leaderEpoch, List<Integer> isr, int partitionEpoch) {
+    record IsrResult(ErrorCode error, int leader, int leaderEpoch, List<Integer> isr, int partitionEpoch) {
 
-        public IsrAnswer {
+        public IsrResult {
             isr = List.copyOf(isr);
         }
 
         /** The answer to a proposal that changed nothing. */
-        public static IsrAnswer refused(ErrorCode error) {
-            return new IsrAnswer(error, -1, -1, List.of(), -1);
+        public static IsrResult refused(ErrorCode error) {
+            return new IsrResult(error, -1, -1, List.of(), -1);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.log.Log;
-import io.moldau.broker.partition.IsrChanges.IsrAnswer;
 import io.moldau.broker.partition.IsrChanges.IsrProposal;
+import io.moldau.broker.partition.IsrChanges.IsrResult;
 import io.moldau.broker.partition.Role.Leader;
 import io.moldau.controller.cluster.StateChanges;
 import io.moldau.protocol.api.ErrorCode;
@@ -81,7 +81,7 @@ final class IsrNegotiation {
                         answer -> ports.loop().execute(() -> onAnswer(proposal, answer)));
     }
 
-    private void onAnswer(IsrProposal proposal, IsrAnswer answer) {
+    private void onAnswer(IsrProposal proposal, IsrResult answer) {
         if (ended) {
             return;
         }
@@ -112,7 +112,7 @@ final class IsrNegotiation {
         ports.metrics().isr().increment(metric);
     }
 
-    private void confirm(IsrAnswer answer) {
+    private void confirm(IsrResult answer) {
         Leader before = isr.confirmed();
         if (answer.leaderEpoch() != before.leaderEpoch() || answer.partitionEpoch() < before.partitionEpoch()) {
             return;
@@ -126,7 +126,7 @@ final class IsrNegotiation {
         onSettled.run();
     }
 
-    private void withdraw(IsrAnswer answer) {
+    private void withdraw(IsrResult answer) {
         logEvent("ISR stays " + StateChanges.ids(isr.confirmed().isr()) + ", as the controller answers "
                 + answer.error());
         isr.withdraw();

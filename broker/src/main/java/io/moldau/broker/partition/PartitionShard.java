@@ -182,7 +182,7 @@ public final class PartitionShard {
     }
 
     /** Removes every partition. */
-    void retire() {
+    void shutDown() {
         List.copyOf(partitions.values()).forEach(this::remove);
     }
 

@@ -115,13 +115,13 @@ public final class Replicas {
      *
      * @param done runs on this loop
      */
-    public void retire(Runnable done) {
+    public void shutDown(Runnable done) {
         List<PartitionShard> shards = partitions.shards();
         Gather.each(
                 loop,
                 shards,
                 (shard, gone) -> shard.loop().execute(() -> {
-                    shard.retire();
+                    shard.shutDown();
                     gone.accept(shard);
                 }),
                 (List<PartitionShard> all) -> done.run());

@@ -305,7 +305,7 @@ final class ReplicaFetcher {
         }
 
         @Override
-        public void onRoom() {
+        public void onCapacity() {
             sendNext();
         }
 

@@ -50,14 +50,14 @@ public final class Snapshots {
     private final Coordinators<GroupShard> groups;
     private final Coordinators<?> transactions;
     private final Supplier<Optional<ClusterImage>> cluster;
-    private final Loop home;
+    private final Loop controllerLoop;
     private final Clock clock;
     private final AtomicReference<@Nullable CachedSnapshot> latest = new AtomicReference<>();
     private volatile BrokerSnapshot lastAwaited = BrokerSnapshot.EMPTY;
 
     /**
-     * @param cluster the state of the cluster, if this broker is its controller; called on {@code home}
-     * @param home the loop of {@code logs}
+     * @param cluster the state of the cluster, if this broker is its controller; called on {@code controllerLoop}
+     * @param controllerLoop the loop of {@code logs}
      */
     public Snapshots(
             Partitions partitions,
@@ -65,14 +65,14 @@ public final class Snapshots {
             Coordinators<GroupShard> groups,
             Coordinators<?> transactions,
             Supplier<Optional<ClusterImage>> cluster,
-            Loop home,
+            Loop controllerLoop,
             Clock clock) {
         this.partitions = partitions;
         this.logs = logs;
         this.groups = groups;
         this.transactions = transactions;
         this.cluster = cluster;
-        this.home = home;
+        this.controllerLoop = controllerLoop;
         this.clock = clock;
     }
 
@@ -120,17 +120,17 @@ public final class Snapshots {
 
     private void take(Consumer<BrokerSnapshot> callback) {
         Gather.each(
-                home,
+                controllerLoop,
                 partitions.shards(),
                 Snapshots::describe,
                 (List<List<ReplicaRow>> replicas) -> groups.queryAll(
-                        home,
+                        controllerLoop,
                         (GroupShard shard, Consumer<GroupCounts> done) -> done.accept(shard.count()),
                         (counts, loading) -> Gather.each(
-                                home,
+                                controllerLoop,
                                 List.of(groups, transactions),
                                 (Coordinators<?> kind, Consumer<List<CoordinatorStatus>> done) ->
-                                        kind.describe(home, done),
+                                        kind.describe(controllerLoop, done),
                                 (List<List<CoordinatorStatus>> coordinators) -> callback.accept(new BrokerSnapshot(
                                         byPartition(replicas),
                                         logs.directories().stream()

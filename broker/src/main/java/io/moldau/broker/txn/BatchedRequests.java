@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Batches items ("parts") into requests of one API to other brokers: one request is in flight to each broker, and the
- * parts that come meanwhile go into the next. So the answers come in the order of the parts. On the home loop.
+ * parts that come meanwhile go into the next. So the answers come in the order of the parts. On the controller loop.
  *
  * @param <P> a part
  * @param <R> the response

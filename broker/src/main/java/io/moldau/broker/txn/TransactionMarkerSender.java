@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the markers of all coordinators of this broker to the leaders of the partitions (KIP-98): markers for the same
  * leader share a request. A marker that a leader rejects is sent again, to whichever broker leads by then. On the
- * home loop.
+ * controller loop.
  */
 public final class TransactionMarkerSender implements TransactionMarkerChannel {
 

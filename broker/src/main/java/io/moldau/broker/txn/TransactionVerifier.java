@@ -58,7 +58,7 @@ public final class TransactionVerifier {
     private final LongAdder failures = new LongAdder();
 
     /**
-     * @param coordinators finds the coordinator of a transactional id, if there is one; called on the home loop
+     * @param coordinators finds the coordinator of a transactional id, if there is one; called on the controller loop
      * @param listener the inter-broker listener
      * @param enabled whether to ask at all ({@code transaction.partition.verification.enable}); if not, producers are
      *     trusted
@@ -117,9 +117,9 @@ public final class TransactionVerifier {
     /**
      * Asks whether a partition is in a transaction, or adds it. Any thread.
      *
-     * @param callback runs at once or on the home loop, once: NONE if it is; INVALID_TXN_STATE, TRANSACTION_ABORTABLE
-     *     or INVALID_PRODUCER_EPOCH if it is not; NOT_ENOUGH_REPLICAS, after which every producer tries again, if that
-     *     cannot be known now
+     * @param callback runs at once or on the controller loop, once: NONE if it is; INVALID_TXN_STATE,
+     *     TRANSACTION_ABORTABLE or INVALID_PRODUCER_EPOCH if it is not; NOT_ENOUGH_REPLICAS, after which every producer
+     *     tries again, if that cannot be known now
      */
     void verify(Transaction transaction, TopicPartition partition, Consumer<ErrorCode> callback) {
         if (!enabled && !transaction.addsPartitions()) {

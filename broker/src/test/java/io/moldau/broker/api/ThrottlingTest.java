@@ -51,7 +51,8 @@ class ThrottlingTest {
     private final List<Request> begun = new ArrayList<>();
     private final FetchHandler fetches = new FetchHandler(
             broker.partitions(),
-            new FetchSessionCache(List.of(broker.home), 10, 1 << 26, scheduler.clock(), new SplittableRandom(1)),
+            new FetchSessionCache(
+                    List.of(broker.controllerLoop), 10, 1 << 26, scheduler.clock(), new SplittableRandom(1)),
             () -> MetadataImage.EMPTY,
             broker.leaderQuota,
             BrokerConfig.of(Map.of()).network());
@@ -171,7 +172,8 @@ class ThrottlingTest {
     /** Another connection of the same user fetches more than the burst of a quota of 1,000 bytes per second. */
     private void exceedFetchQuota() {
         served.withQuota(QuotaType.FETCH, 1_000);
-        broker.home.call(() -> new ConnectionThrottle(served.server().quotas(), broker.home, "PLAINTEXT", () -> {})
+        broker.controllerLoop.call(() -> new ConnectionThrottle(
+                        served.server().quotas(), broker.controllerLoop, "PLAINTEXT", () -> {})
                 .begin(Principal.ANONYMOUS, new RequestHeader(ApiKey.FETCH, (short) FETCH_BY_NAME, 0, "other"), 0)
                 .throttle(
                         ProduceRequest.builder()
@@ -223,7 +225,8 @@ class ThrottlingTest {
     @Test
     void aReplicaIdExemptsNoClientWithoutClusterAction() {
         AclFeed noAcls = new AclFeed(
-                new MemoryTree(scheduler.clock()).connect(broker.home), new AuthorizerConfig(true, Set.of(), false));
+                new MemoryTree(scheduler.clock()).connect(broker.controllerLoop),
+                new AuthorizerConfig(true, Set.of(), false));
         served = new ServedHandlers(scheduler, Identity.ANONYMOUS, noAcls, List.of(fetches));
         exceedFetchQuota();
         assertThat(fetch(fetchFrom(0).replicaId(2)).throttleTimeMs()).isPositive();
@@ -232,7 +235,8 @@ class ThrottlingTest {
     @Test
     void noRequestIsExemptOnAListenerThatBrokersDoNotUse() {
         served.withQuota(QuotaType.FETCH, 1_000);
-        RequestQuotas request = new ConnectionThrottle(served.server().quotas(), broker.home, "CLIENTS", () -> {})
+        RequestQuotas request = new ConnectionThrottle(
+                        served.server().quotas(), broker.controllerLoop, "CLIENTS", () -> {})
                 .begin(Principal.ANONYMOUS, new RequestHeader(ApiKey.FETCH, (short) FETCH_BY_NAME, 0, null), 0);
         assertThat(request.mayBeExempt()).isFalse();
     }

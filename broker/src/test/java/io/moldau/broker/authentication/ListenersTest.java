@@ -66,7 +66,7 @@ class ListenersTest {
     }
 
     private BrokerConfig under(Map<String, String> own) {
-        return BrokerConfig.of(properties).under(new BrokerOverrides(own, Map.of()), Assertions::fail);
+        return BrokerConfig.of(properties).withOverrides(new BrokerOverrides(own, Map.of()), Assertions::fail);
     }
 
     private Listeners start(Map<String, String> settings) {

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 class ControllerRequestsTest {
 
     private final PartitionFixture broker = new PartitionFixture(1);
-    private final MetadataCache metadata = new MetadataCache(broker.home);
+    private final MetadataCache metadata = new MetadataCache(broker.controllerLoop);
     private final MemoryTree tree = new MemoryTree(broker.scheduler.clock());
-    private final MemoryStore controller = tree.connect(broker.home);
-    private final LaggingStore store = new LaggingStore(tree.connect(broker.home));
+    private final MemoryStore controller = tree.connect(broker.controllerLoop);
+    private final LaggingStore store = new LaggingStore(tree.connect(broker.controllerLoop));
     private final ControllerRequests requests =
-            new ControllerRequests(PartitionFixture.BROKER, broker.home, store, metadata, broker.replicas());
+            new ControllerRequests(PartitionFixture.BROKER, broker.controllerLoop, store, metadata, broker.replicas());
     private final List<ErrorCode> answers = new ArrayList<>();
 
     @BeforeEach
@@ -42,16 +42,16 @@ class ControllerRequestsTest {
         controller.start(event -> {});
         store.server.start(event -> {});
         broker.scheduler.runReady();
-        broker.home.call(() -> StoreLayout.create(controller, created -> {}));
+        broker.controllerLoop.call(() -> StoreLayout.create(controller, created -> {}));
         broker.scheduler.runReady();
         commit(StoreOp.create(StorePaths.CONTROLLER_EPOCH, ControllerEpochNode.encode(1)));
-        broker.home.call(store::catchUp);
+        broker.controllerLoop.call(store::catchUp);
         broker.scheduler.runReady();
-        broker.home.call(requests::onRegistered);
+        broker.controllerLoop.call(requests::onRegistered);
     }
 
     private void commit(StoreOp op) {
-        broker.home.call(() -> controller.commit(List.of(op), outcome -> outcome.value()));
+        broker.controllerLoop.call(() -> controller.commit(List.of(op), outcome -> outcome.value()));
         broker.scheduler.runReady();
     }
 

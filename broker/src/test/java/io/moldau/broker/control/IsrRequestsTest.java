@@ -2,8 +2,8 @@ package io.moldau.broker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.partition.IsrChanges.IsrAnswer;
 import io.moldau.broker.partition.IsrChanges.IsrProposal;
+import io.moldau.broker.partition.IsrChanges.IsrResult;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -29,7 +29,7 @@ class IsrRequestsTest {
     private final ControlFixture broker = new ControlFixture();
     private final IsrRequests requests =
             new IsrRequests(ControlFixture.BROKER, broker.metadata::brokerEpoch, broker.link, broker.loop);
-    private final Map<Integer, IsrAnswer> answers = new TreeMap<>();
+    private final Map<Integer, IsrResult> answers = new TreeMap<>();
 
     private void propose(int partition, Integer... isr) {
         requests.propose(
@@ -89,7 +89,7 @@ class IsrRequestsTest {
                 .isEqualTo(version < 3 ? List.of() : List.of(new BrokerState(1, -1), new BrokerState(2, 22)));
         assertThat(first.newIsr()).isEqualTo(version < 3 ? List.of(1, 2) : List.of());
         answer(0, ErrorCode.NONE);
-        assertThat(answers).containsExactly(Map.entry(0, new IsrAnswer(ErrorCode.NONE, 1, 0, List.of(1), 9)));
+        assertThat(answers).containsExactly(Map.entry(0, new IsrResult(ErrorCode.NONE, 1, 0, List.of(1), 9)));
         assertThat(request(1).topics().get(0).partitions()).hasSize(2);
     }
 
@@ -116,11 +116,11 @@ class IsrRequestsTest {
         propose(0, 1);
         broker.two.on(ApiKey.ALTER_PARTITION, (request, header) -> null);
         propose(1, 1);
-        List<IsrAnswer> forgotten = new ArrayList<>();
+        List<IsrResult> forgotten = new ArrayList<>();
         requests.propose(
                 new TopicPartition("t", 1), TOPIC, new IsrProposal(4, 5, List.of(1), Map.of()), forgotten::add);
         broker.scheduler.runReady();
-        assertThat(answers.get(1)).isEqualTo(IsrAnswer.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
+        assertThat(answers.get(1)).isEqualTo(IsrResult.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
         assertThat(forgotten).isEmpty();
     }
 }

@@ -96,7 +96,7 @@ class CoordinatorsTest {
 
     private CoordinatorStatus status() {
         List<CoordinatorStatus> statuses = new ArrayList<>();
-        broker.home.execute(() -> coordinators.describe(broker.home, statuses::addAll));
+        broker.controllerLoop.execute(() -> coordinators.describe(broker.controllerLoop, statuses::addAll));
         broker.scheduler.runReady();
         assertThat(statuses).hasSize(1);
         return statuses.get(0);

@@ -187,10 +187,10 @@ class MetadataCacheTest {
                 cache.awaitComplete(1_000, () -> complete.add(cache.image().isComplete())));
         applyLeaderAndIsr(ID, led(0, THIS_BROKER, 1));
         assertThat(complete).isEmpty();
-        assertThat(cache.image().absence()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+        assertThat(cache.image().unknownTopicError()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
         apply(1, -1, List.of(1));
         assertThat(complete).containsExactly(true);
-        assertThat(cache.image().absence()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(cache.image().unknownTopicError()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     /** A newly elected controller sends the live brokers first, then the topics. */

@@ -88,21 +88,21 @@ class BrokerMetricsTest {
             groups,
             groups,
             () -> cluster,
-            fixture.home,
+            fixture.controllerLoop,
             fixture.scheduler.clock());
 
     private final NetworkChannel channel = new NetworkChannel(
             new Dialer(
                     new ManualTransport(scheduler),
                     scheduler.clock(),
-                    fixture.home,
+                    fixture.controllerLoop,
                     new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),
             "PLAINTEXT");
 
     private final SocketServer server = new SocketServer(
             CONFIG.network(),
             new ManualTransport(fixture.scheduler),
-            List.of(fixture.home),
+            List.of(fixture.controllerLoop),
             fixture.scheduler.clock(),
             request -> {},
             1 << 20);
@@ -116,7 +116,7 @@ class BrokerMetricsTest {
             fetching,
             addresses::get,
             server,
-            List.of(fixture.home),
+            List.of(fixture.controllerLoop),
             new Counters<>(FetchMetric.class),
             new ControllerMetrics(),
             channel.metrics(),
@@ -243,8 +243,8 @@ class BrokerMetricsTest {
         String times = "kafka.controller:type=ControllerChannelManager,name=RequestRateAndQueueTimeMs,broker-id=2";
         BrokerRegistration other = new BrokerRegistration(
                 OTHER, 1, List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host", 9092)), null);
-        fixture.home.call(() -> channel.connect(List.of(other), refused -> {}));
-        fixture.home.call(
+        fixture.controllerLoop.call(() -> channel.connect(List.of(other), refused -> {}));
+        fixture.controllerLoop.call(
                 () -> channel.send(OTHER, UpdateMetadataRequest.builder().build(), response -> {}));
         tick();
         assertThat(gauge(queue)).isEqualTo(1);
@@ -252,7 +252,7 @@ class BrokerMetricsTest {
                 .isEqualTo(1);
         assertThat(metrics.registry().getNames()).contains(times);
 
-        fixture.home.call(() -> channel.connect(List.of(), refused -> {}));
+        fixture.controllerLoop.call(() -> channel.connect(List.of(), refused -> {}));
         tick();
         assertThat(metrics.registry().getNames()).doesNotContain(queue, times);
     }

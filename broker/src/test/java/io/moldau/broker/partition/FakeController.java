@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 public final class FakeController implements IsrChanges {
 
     /** A question without an answer. */
-    public record Asked(TopicPartition partition, IsrProposal proposal, Consumer<IsrAnswer> answered) {}
+    public record Asked(TopicPartition partition, IsrProposal proposal, Consumer<IsrResult> answered) {}
 
     private final List<Asked> open = new ArrayList<>();
 
     @Override
-    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrAnswer> answered) {
+    public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrResult> answered) {
         open.add(new Asked(partition, proposal, answered));
     }
 
@@ -37,12 +37,12 @@ public final class FakeController implements IsrChanges {
         Asked asked = open.remove(0);
         IsrProposal proposal = asked.proposal();
         asked.answered()
-                .accept(new IsrAnswer(
+                .accept(new IsrResult(
                         ErrorCode.NONE, leader, proposal.leaderEpoch(), proposal.isr(), proposal.partitionEpoch() + 1));
     }
 
     /** Refuses what was asked first. */
     public void refuse(ErrorCode error) {
-        open.remove(0).answered().accept(IsrAnswer.refused(error));
+        open.remove(0).answered().accept(IsrResult.refused(error));
     }
 }

@@ -61,12 +61,12 @@ class LeaderStateTest {
 
     /** Has the controller write what is asked for. */
     private void accept() {
-        fixture.home.call(() -> fixture.controller.accept(BROKER));
+        fixture.controllerLoop.call(() -> fixture.controller.accept(BROKER));
         fixture.scheduler.runReady();
     }
 
     private void refuse(ErrorCode error) {
-        fixture.home.call(() -> fixture.controller.refuse(error));
+        fixture.controllerLoop.call(() -> fixture.controller.refuse(error));
         fixture.scheduler.runReady();
     }
 
@@ -465,7 +465,7 @@ class LeaderStateTest {
 
     private void throttle(String replicas) {
         fixture.with("leader.replication.throttled.replicas", replicas);
-        fixture.home.call(() -> fixture.replicas().configure("topic", fixture.topicConfig()));
+        fixture.controllerLoop.call(() -> fixture.replicas().configure("topic", fixture.topicConfig()));
         fixture.scheduler.runReady();
     }
 

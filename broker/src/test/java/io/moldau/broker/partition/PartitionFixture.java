@@ -56,7 +56,7 @@ public final class PartitionFixture {
     public static final int MAX_LAG_MS = 10_000;
 
     public final ManualScheduler scheduler;
-    public final ManualLoop home;
+    public final ManualLoop controllerLoop;
     public final MemoryDisk disk = new MemoryDisk("disk");
 
     /** The log directories of the next start. */
@@ -101,7 +101,7 @@ public final class PartitionFixture {
             ManualScheduler scheduler, int brokerId, int shards, @Nullable Function<Loop, ReplicaFetchers> copying) {
         this.scheduler = scheduler;
         this.brokerId = brokerId;
-        this.home = scheduler.loop("home-" + brokerId);
+        this.controllerLoop = scheduler.loop("home-" + brokerId);
         for (int i = 0; i < shards; i++) {
             loops.add(scheduler.loop("shard-" + brokerId + "-" + i));
         }
@@ -143,18 +143,18 @@ public final class PartitionFixture {
                         flushMicros -> {},
                         64 << 20),
                 scheduler.clock(),
-                home,
+                controllerLoop,
                 partition -> owners.shardOf(partition).loop(),
                 failure -> {});
     }
 
     private Replicas newReplicas() {
         return new Replicas(
-                store, partitions, (topic, read) -> read.accept(topicConfig()), topic -> topicConfig(), home);
+                store, partitions, (topic, read) -> read.accept(topicConfig()), topic -> topicConfig(), controllerLoop);
     }
 
     private void open() {
-        home.execute(() -> store.open("boot", partition -> topicConfig(), (report, error) -> {
+        controllerLoop.execute(() -> store.open("boot", partition -> topicConfig(), (report, error) -> {
             if (error != null) {
                 throw new AssertionError(error);
             }
@@ -165,7 +165,7 @@ public final class PartitionFixture {
 
     /** Stops cleanly, and starts again on the same disk. */
     public void restart() {
-        home.execute(() -> replicas.retire(() -> store.close(() -> {})));
+        controllerLoop.execute(() -> replicas.shutDown(() -> store.close(() -> {})));
         scheduler.runReady();
         partitions = newPartitions();
         store = newStore();
@@ -252,7 +252,7 @@ public final class PartitionFixture {
 
     ErrorCode follow(TopicPartition id, Uuid topicId, LeaderAndIsrPartitionState state) {
         List<LeaderAndIsrResponse> responses = new ArrayList<>();
-        home.execute(() -> replicas.applyLeaderAndIsr(
+        controllerLoop.execute(() -> replicas.applyLeaderAndIsr(
                 LeaderAndIsrRequest.builder()
                         .topicStates(List.of(new LeaderAndIsrTopicState(id.topic(), topicId, List.of(state))))
                         .build(),
@@ -272,7 +272,7 @@ public final class PartitionFixture {
                 .replicas(all)
                 .build();
         boolean[] done = new boolean[1];
-        home.execute(() -> replicas.deleteStrays(
+        controllerLoop.execute(() -> replicas.deleteStrays(
                 UpdateMetadataRequest.builder()
                         .topicStates(List.of(new UpdateMetadataTopicState(id.topic(), TOPIC_ID, List.of(state))))
                         .build(),
@@ -287,7 +287,7 @@ public final class PartitionFixture {
     /** Sends StopReplica for one partition. */
     public ErrorCode stop(TopicPartition id, int epoch, boolean delete) {
         List<StopReplicaResponse> responses = new ArrayList<>();
-        home.execute(() -> replicas.stop(
+        controllerLoop.execute(() -> replicas.stop(
                 StopReplicaRequest.builder()
                         .topicStates(List.of(new StopReplicaTopicState(
                                 id.topic(), List.of(new StopReplicaPartitionState(id.partition(), epoch, delete)))))

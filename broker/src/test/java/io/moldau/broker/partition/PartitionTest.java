@@ -135,7 +135,7 @@ class PartitionTest {
 
     private boolean[] handOver() {
         boolean[] ready = new boolean[1];
-        fixture.home.execute(() -> fixture.replicas().handOver(TIMEOUT_MS, () -> ready[0] = true));
+        fixture.controllerLoop.execute(() -> fixture.replicas().handOver(TIMEOUT_MS, () -> ready[0] = true));
         fixture.scheduler.runReady();
         return ready;
     }

@@ -130,7 +130,7 @@ class ReplicasTest {
         fixture.append(ZERO, Batches.of(5, 1), 1, 0);
         lead(ZERO, TOPIC_ID, 7);
         List<DescribeLogEndsResponse> responses = new ArrayList<>();
-        fixture.home.call(() -> fixture.replicas()
+        fixture.controllerLoop.call(() -> fixture.replicas()
                 .describeLogEnds(
                         DescribeLogEndsRequest.builder()
                                 .topics(List.of(new LogEndTopic(ZERO.topic(), List.of(0, 1))))
@@ -170,7 +170,7 @@ class ReplicasTest {
         fixture.follow(ONE, TOPIC_ID, 0, BROKER, List.of(BROKER, 2), List.of(BROKER, 2));
         List<AppendReply> parked = fixture.append(ONE, Batches.of(1, 1), -1, 10_000);
         boolean[] done = new boolean[1];
-        fixture.home.execute(() -> fixture.replicas().retire(() -> done[0] = true));
+        fixture.controllerLoop.execute(() -> fixture.replicas().shutDown(() -> done[0] = true));
         fixture.scheduler.runReady();
         assertThat(done[0]).isTrue();
         assertThat(fixture.fetchers.orders).isEmpty();
@@ -254,7 +254,7 @@ class ReplicasTest {
         fixture.lead(ONE);
         fixture.disk.fail("write", new IOException("broken"));
         fixture.append(ONE, Batches.of(1, 1), 1, 0);
-        fixture.home.execute(fixture.replicas()::leaveFailedDirs);
+        fixture.controllerLoop.execute(fixture.replicas()::leaveFailedDirs);
         fixture.scheduler.runReady();
         assertThat(fixture.fetchers.orders).isEmpty();
         assertThat(fixture.find(ONE).role()).isInstanceOf(Role.Leader.class);

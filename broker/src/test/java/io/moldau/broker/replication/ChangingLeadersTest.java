@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.partition.FakeController.Asked;
-import io.moldau.broker.partition.IsrChanges.IsrAnswer;
 import io.moldau.broker.partition.IsrChanges.IsrProposal;
+import io.moldau.broker.partition.IsrChanges.IsrResult;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.Role;
 import io.moldau.protocol.api.ErrorCode;
@@ -104,21 +104,21 @@ class ChangingLeadersTest {
         for (int id : REPLICAS) {
             PartitionFixture broker = cluster.broker(id);
             for (Asked asked : broker.controller.takeAll()) {
-                IsrAnswer answer = decide(id, asked.proposal());
-                broker.home.call(() -> asked.answered().accept(answer));
+                IsrResult answer = decide(id, asked.proposal());
+                broker.controllerLoop.call(() -> asked.answered().accept(answer));
             }
         }
     }
 
-    private IsrAnswer decide(int proposer, IsrProposal proposal) {
+    private IsrResult decide(int proposer, IsrProposal proposal) {
         if (proposal.leaderEpoch() < state.epoch()) {
-            return IsrAnswer.refused(ErrorCode.FENCED_LEADER_EPOCH);
+            return IsrResult.refused(ErrorCode.FENCED_LEADER_EPOCH);
         }
         if (proposal.partitionEpoch() < state.version()) {
-            return IsrAnswer.refused(ErrorCode.INVALID_UPDATE_VERSION);
+            return IsrResult.refused(ErrorCode.INVALID_UPDATE_VERSION);
         }
         state = new State(state.epoch(), state.version() + 1, proposer, proposal.isr());
-        return new IsrAnswer(ErrorCode.NONE, proposer, state.epoch(), state.isr(), state.version());
+        return new IsrResult(ErrorCode.NONE, proposer, state.epoch(), state.isr(), state.version());
     }
 
     private void append(int broker, int acks) {

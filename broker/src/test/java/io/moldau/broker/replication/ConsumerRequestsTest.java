@@ -56,12 +56,12 @@ class ConsumerRequestsTest {
     private RpcChannel connect(int broker) {
         List<RpcChannel> channel = new ArrayList<>();
         cluster.broker(broker)
-                .home
+                .controllerLoop
                 .call(() -> channel.add(RpcChannel.open(
                         new Dialer(
                                 cluster.transport,
                                 cluster.scheduler.clock(),
-                                cluster.broker(broker).home,
+                                cluster.broker(broker).controllerLoop,
                                 new RpcOptions("test", 1_000, 1_000, 10, ConnectionOptions.defaults())),
                         new HostPort("localhost", cluster.port(broker)),
                         new RpcChannel.Listener() {
@@ -90,7 +90,7 @@ class ConsumerRequestsTest {
             }
         };
         cluster.broker(broker)
-                .home
+                .controllerLoop
                 .call(() -> channel.send(
                         Call.of(request, ApiMessage.class, 60_000, callback).withVersions(version, version)));
         cluster.scheduler.runReady();

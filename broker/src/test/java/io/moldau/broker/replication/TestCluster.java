@@ -1,9 +1,9 @@
 package io.moldau.broker.replication;
 
-import io.moldau.broker.api.ListOffsetsHandler;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
+import io.moldau.broker.api.records.ListOffsetsHandler;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;
@@ -144,7 +144,7 @@ final class TestCluster {
     /** Accepts the ISR change that a leader has requested. */
     void acceptInSync(int leader) {
         PartitionFixture broker = broker(leader);
-        broker.home.call(() -> broker.controller.accept(leader));
+        broker.controllerLoop.call(() -> broker.controller.accept(leader));
         scheduler.runReady();
     }
 

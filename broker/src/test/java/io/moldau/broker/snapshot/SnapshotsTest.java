@@ -36,7 +36,7 @@ class SnapshotsTest {
             groups,
             groups,
             Optional::empty,
-            fixture.home,
+            fixture.controllerLoop,
             fixture.scheduler.clock());
 
     private BrokerSnapshot latest() {

@@ -40,10 +40,10 @@ class TransactionMarkerSenderTest {
     private static final int DURING_DELETE = -2;
 
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop home = scheduler.loop("home");
+    private final ManualLoop controllerLoop = scheduler.loop("home");
     private final ManualTransport transport = new ManualTransport(scheduler);
     private final List<FakeBroker> brokers = List.of(new FakeBroker(transport), new FakeBroker(transport));
-    private final MetadataCache metadata = new MetadataCache(home);
+    private final MetadataCache metadata = new MetadataCache(controllerLoop);
     private final List<Long> written = new ArrayList<>();
     private boolean isObsolete;
     private final TransactionMarkerSender sender = new TransactionMarkerSender(
@@ -52,7 +52,7 @@ class TransactionMarkerSenderTest {
             new Dialer(
                     transport,
                     scheduler.clock(),
-                    home,
+                    controllerLoop,
                     new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
             new SplittableRandom(1));
 
@@ -64,7 +64,7 @@ class TransactionMarkerSenderTest {
 
     /** The partitions of a topic are led by these brokers. */
     private void lead(int... leaders) {
-        home.call(() -> metadata.apply(UpdateMetadataRequest.builder()
+        controllerLoop.call(() -> metadata.apply(UpdateMetadataRequest.builder()
                 .liveBrokers(IntStream.range(0, brokers.size())
                         .mapToObj(id -> UpdateMetadataBroker.builder()
                                 .id(id)
@@ -141,7 +141,7 @@ class TransactionMarkerSenderTest {
         commit(1, 0, 1);
         scheduler.runReady();
         assertThat(written).containsExactly(1L);
-        home.call(() -> {
+        controllerLoop.call(() -> {
             commit(2, 0);
             commit(3, 0, 1);
             commit(4, 0);

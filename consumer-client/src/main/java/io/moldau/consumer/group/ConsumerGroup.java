@@ -75,7 +75,7 @@ public final class ConsumerGroup {
         client.onMetadata(this::reportDenied);
     }
 
-    /** A denied topic has no partitions to assign: without an error its consumer would wait for ever. */
+    /** A denied topic has no partitions to assign: without an error its consumer would wait forever. */
     private void reportDenied(ClusterMetadata metadata) {
         Set<String> subscribed = Objects.requireNonNullElse(topics.names(), Set.of());
         List<String> now = metadata.topics().values().stream()

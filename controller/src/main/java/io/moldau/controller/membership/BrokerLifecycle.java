@@ -87,7 +87,7 @@ public final class BrokerLifecycle {
      *
      * @param read runs once, on the loop, when the feed has read everything for the first time
      */
-    public void follow(Feed feed, Runnable read) {
+    public void watch(Feed feed, Runnable read) {
         loop.run(() -> {
             feeds.add(feed);
             unread.add(feed);

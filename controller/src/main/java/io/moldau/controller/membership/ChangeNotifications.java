@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a directory of change notifications: sequential nodes, each of which names something that has changed. Lives
+ * Watches a directory of change notifications: sequential nodes, each of which names something that has changed. Lives
  * on the store's loop.
  *
  * <p>A notification names what changed and not the change, so that it does no harm to read one twice, or late. Reads

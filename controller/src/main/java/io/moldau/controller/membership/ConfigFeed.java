@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the dynamic settings of all entities: reads all of them at the start of a session, then the settings of
+ * Watches the dynamic settings of all entities: reads all of them at the start of a session, then the settings of
  * each entity that a change notification names. Lives on the store's loop.
  */
 public final class ConfigFeed implements Feed {

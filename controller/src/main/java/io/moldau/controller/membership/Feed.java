@@ -3,7 +3,7 @@ package io.moldau.controller.membership;
 import io.moldau.controller.store.Outcome;
 import java.util.function.Consumer;
 
-/** Follows a part of the store through all sessions. {@link BrokerLifecycle} calls it, on the store's loop. */
+/** Watches a part of the store through all sessions. {@link BrokerLifecycle} calls it, on the store's loop. */
 public interface Feed {
 
     /**

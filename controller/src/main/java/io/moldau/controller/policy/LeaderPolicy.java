@@ -10,5 +10,5 @@ package io.moldau.controller.policy;
 public record LeaderPolicy(boolean unclean, long balanceIntervalMs, int imbalancePercent) {
 
     /** Leaders change only when brokers come or go. */
-    public static final LeaderPolicy CALM = new LeaderPolicy(false, 0, 100);
+    public static final LeaderPolicy NO_AUTO_REBALANCE = new LeaderPolicy(false, 0, 100);
 }

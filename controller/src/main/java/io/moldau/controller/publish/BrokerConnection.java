@@ -95,7 +95,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
     }
 
     @Override
-    public void onRoom() {
+    public void onCapacity() {
         sendNext();
     }
 
@@ -137,7 +137,7 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
             return errors.build().anyMatch(error -> error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
         }
 
-        /** Later requests carry only later changes: without this one, the broker would keep old roles for good. */
+        /** Later requests carry only later changes: without this one, the broker would keep old roles permanently. */
         private void retryLater() {
             LOG.warn(
                     "broker {} denies {}; the controller's principal needs ClusterAction on the cluster",

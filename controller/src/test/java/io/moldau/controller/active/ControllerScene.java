@@ -60,7 +60,7 @@ abstract class ControllerScene {
                     new Publisher(brokers, "PLAINTEXT"),
                     id,
                     "cluster",
-                    LeaderPolicy.CALM,
+                    LeaderPolicy.NO_AUTO_REBALANCE,
                     Map.of("grown", 3)));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(

@@ -42,7 +42,7 @@ class BrokerLifecycleTest extends StoreFixture {
         BrokerLifecycle lifecycle = new BrokerLifecycle(session, loop, new Random(1));
         lifecycle.start(clusterId -> {});
         scheduler.runReady();
-        lifecycle.follow(new ConfigFeed(session, (entity, config) -> {}), () -> {});
+        lifecycle.watch(new ConfigFeed(session, (entity, config) -> {}), () -> {});
         Controller controller = new Controller(new ControllerContext(
                 session,
                 loop,
@@ -51,7 +51,7 @@ class BrokerLifecycleTest extends StoreFixture {
                 new Publisher(new NoBrokers(), "PLAINTEXT"),
                 1,
                 "cluster",
-                LeaderPolicy.CALM,
+                LeaderPolicy.NO_AUTO_REBALANCE,
                 Map.of()));
         BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS);
         lifecycle.join(registrar, controller, registrations::add);

@@ -7,7 +7,7 @@ import io.moldau.protocol.runtime.Loop;
  * before it starts a frame, and stops reading if the result is false. It {@link #reserve reserves} bytes as they
  * arrive, not by the size that the peer claims. The receiver of a frame {@link #release releases} its size.
  *
- * <p>A frame that has started must be able to finish, or unfinished frames could occupy all the memory for ever: so
+ * <p>A frame that has started must be able to finish, or unfinished frames could occupy all the memory forever: so
  * reservations may exceed the admission limit, up to a hard limit at which the connection is closed. Both limits may
  * depend on the size of the frame, so that large frames do not block small ones. Safe from any thread.
  */

@@ -57,7 +57,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
                     } else {
                         changes.change(
                                 resource(requested),
-                                (subject, before) -> replacement(requested, subject),
+                                (validator, before) -> replacement(requested, validator),
                                 message.validateOnly(),
                                 refusal -> done.accept(response(requested, refusal)));
                     }
@@ -66,11 +66,11 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
                         AlterConfigsResponse.builder().responses(responses).build()));
     }
 
-    private static Map<String, String> replacement(AlterConfigsResource requested, ConfigSubject subject) {
+    private static Map<String, String> replacement(AlterConfigsResource requested, ConfigValidator validator) {
         List<ConfigEdit> edits = requested.configs().stream()
                 .map(config -> new ConfigEdit(config.name(), ConfigEdit.Operation.SET, config.value()))
                 .toList();
-        return ConfigEdit.apply(edits, Map.of(), subject);
+        return ConfigEdit.apply(edits, Map.of(), validator);
     }
 
     private static ConfigResource resource(AlterConfigsResource requested) {

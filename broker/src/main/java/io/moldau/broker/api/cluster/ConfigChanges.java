@@ -61,7 +61,7 @@ public final class ConfigChanges {
          * @param before the stored overrides
          * @throws ApiException to refuse the change
          */
-        Map<String, String> apply(ConfigSubject subject, Map<String, String> before);
+        Map<String, String> apply(ConfigValidator validator, Map<String, String> before);
     }
 
     /** The loop on which the store answers. */
@@ -77,13 +77,13 @@ public final class ConfigChanges {
      * @param done receives the error, or nothing on success; at once or on the store's loop
      */
     void change(ConfigResource resource, Edit edit, boolean validateOnly, Consumer<Optional<ApiException>> done) {
-        ConfigSubject subject;
+        ConfigValidator validator;
         Map<String, String> before;
         Map<String, String> after;
         try {
-            subject = subject(resource);
-            before = configs.of(subject.entity());
-            after = apply(edit, subject, before);
+            validator = validator(resource);
+            before = configs.of(validator.entity());
+            after = apply(edit, validator, before);
         } catch (ApiException e) {
             done.accept(Optional.of(e));
             return;
@@ -94,22 +94,23 @@ public final class ConfigChanges {
                 return;
             }
             UnaryOperator<Map<String, String>> change = stored -> {
-                Map<String, String> next = new TreeMap<>(apply(edit, subject, stored));
+                Map<String, String> next = new TreeMap<>(apply(edit, validator, stored));
                 next.putAll(encrypted);
                 return next;
             };
-            storeLoop.run(() -> write(subject.entity(), change, done));
+            storeLoop.run(() -> write(validator.entity(), change, done));
         };
-        if (subject instanceof BrokerSubject own
+        if (validator instanceof BrokerConfigValidator own
                 && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after))) {
-            security.prepare(before, after, overrides -> own.under(overrides, ignored -> {}), (encrypted, error) -> {
-                if (encrypted != null) {
-                    store.accept(encrypted);
-                } else {
-                    done.accept(Optional.of(own.refusal(
-                            String.valueOf(Objects.requireNonNull(error).getMessage()))));
-                }
-            });
+            security.prepare(
+                    before, after, overrides -> own.withOverrides(overrides, ignored -> {}), (encrypted, error) -> {
+                        if (encrypted != null) {
+                            store.accept(encrypted);
+                        } else {
+                            done.accept(Optional.of(own.refusal(
+                                    String.valueOf(Objects.requireNonNull(error).getMessage()))));
+                        }
+                    });
         } else {
             store.accept(Map.of());
         }
@@ -119,25 +120,25 @@ public final class ConfigChanges {
      * Refuses settings that contradict each other, except for contradictions that are stored already: these must not
      * block other changes.
      */
-    private static Map<String, String> apply(Edit edit, ConfigSubject subject, Map<String, String> before) {
-        Map<String, String> after = edit.apply(subject, before);
-        List<String> contradictions = new ArrayList<>(subject.contradictions(after));
-        contradictions.removeAll(subject.contradictions(before));
+    private static Map<String, String> apply(Edit edit, ConfigValidator validator, Map<String, String> before) {
+        Map<String, String> after = edit.apply(validator, before);
+        List<String> contradictions = new ArrayList<>(validator.contradictions(after));
+        contradictions.removeAll(validator.contradictions(before));
         if (!contradictions.isEmpty()) {
-            throw subject.refusal(String.join("; ", contradictions));
+            throw validator.refusal(String.join("; ", contradictions));
         }
         return after;
     }
 
-    private ConfigSubject subject(ConfigResource resource) {
+    private ConfigValidator validator(ConfigResource resource) {
         switch (resource.type()) {
             case ConfigResource.TOPIC -> {
                 resource.requireTopic(metadata.image());
-                return new TopicSubject(resource.name(), broker.get(), metadata.image());
+                return new TopicConfigValidator(resource.name(), broker.get(), metadata.image());
             }
             case ConfigResource.BROKER -> {
                 ConfigEntity entity = resource.brokerEntity(brokerId);
-                return new BrokerSubject(entity, configs.of(ConfigEntity.defaultBroker()), broker.get());
+                return new BrokerConfigValidator(entity, configs.of(ConfigEntity.defaultBroker()), broker.get());
             }
             default -> throw resource.unsupported();
         }

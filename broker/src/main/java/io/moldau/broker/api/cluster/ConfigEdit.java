@@ -43,36 +43,36 @@ record ConfigEdit(
      * @param before the stored overrides
      * @throws ApiException when an edit is invalid or its result is not a valid value
      */
-    static Map<String, String> apply(List<ConfigEdit> edits, Map<String, String> before, ConfigSubject subject) {
+    static Map<String, String> apply(List<ConfigEdit> edits, Map<String, String> before, ConfigValidator validator) {
         requireDistinct(edits);
         Map<String, String> after = new TreeMap<>(before);
         for (ConfigEdit edit : edits) {
-            edit.apply(after, subject);
+            edit.apply(after, validator);
         }
         return after;
     }
 
     /** Every stored setting can be removed, even one that this broker does not know. */
-    private void apply(Map<String, String> overrides, ConfigSubject subject) {
+    private void apply(Map<String, String> overrides, ConfigValidator validator) {
         if (operation == Operation.DELETE) {
             overrides.remove(name);
             return;
         }
-        ConfigKey key = subject.key(name);
+        ConfigKey key = validator.key(name);
         if (value == null) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, name + " has no value");
         }
-        String next = operation == Operation.SET ? value : edited(key, value, overrides, subject);
-        subject.check(name, next);
+        String next = operation == Operation.SET ? value : edited(key, value, overrides, validator);
+        validator.check(name, next);
         overrides.put(name, next);
     }
 
     /** Lists start from the value in force, so that the first append extends the default. */
-    private String edited(ConfigKey key, String change, Map<String, String> overrides, ConfigSubject subject) {
+    private String edited(ConfigKey key, String change, Map<String, String> overrides, ConfigValidator validator) {
         if (key.type() != ConfigType.LIST) {
             throw new ApiException(ErrorCode.INVALID_CONFIG, name + " is not a list: it can only be set or removed");
         }
-        List<String> elements = new ArrayList<>(subject.inForce(overrides).getList(name));
+        List<String> elements = new ArrayList<>(validator.inForce(overrides).getList(name));
         for (String part : change.split(",", -1)) {
             String element = part.trim();
             if (operation == Operation.SUBTRACT) {

@@ -41,7 +41,7 @@ record ConfigResource(byte type, String name) implements Comparable<ConfigResour
         });
         if (image.topic(name) == null) {
             throw new ApiException(
-                    image.absence(),
+                    image.unknownTopicError(),
                     image.isComplete()
                             ? "there is no topic of this name"
                             : "this broker has not received cluster metadata yet");

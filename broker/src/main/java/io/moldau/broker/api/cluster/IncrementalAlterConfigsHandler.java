@@ -63,7 +63,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
                     } else {
                         changes.change(
                                 resource(requested),
-                                (subject, before) -> edit(requested, subject, before),
+                                (validator, before) -> edit(requested, validator, before),
                                 message.validateOnly(),
                                 refusal -> done.accept(response(requested, refusal)));
                     }
@@ -74,8 +74,8 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
     }
 
     private static Map<String, String> edit(
-            AlterConfigsResource requested, ConfigSubject subject, Map<String, String> before) {
-        return ConfigEdit.apply(edits(requested), before, subject);
+            AlterConfigsResource requested, ConfigValidator validator, Map<String, String> before) {
+        return ConfigEdit.apply(edits(requested), before, validator);
     }
 
     private static List<ConfigEdit> edits(AlterConfigsResource requested) {

@@ -167,7 +167,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
         }
         boolean created = mayCreate && autoCreation.request(name, quotas);
-        return failed(created ? ErrorCode.LEADER_NOT_AVAILABLE : image.absence(), name, Uuid.ZERO);
+        return failed(created ? ErrorCode.LEADER_NOT_AVAILABLE : image.unknownTopicError(), name, Uuid.ZERO);
     }
 
     private static MetadataResponseTopic failed(ErrorCode error, @Nullable String name, Uuid id) {

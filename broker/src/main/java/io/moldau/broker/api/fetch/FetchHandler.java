@@ -79,22 +79,22 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     public void handle(Request request, FetchRequest body) {
         ErrorCode refusal = refusal(request, body);
         if (refusal != ErrorCode.NONE) {
-            request.respond(FetchAnswer.refused(body, request.header().apiVersion(), refusal));
+            request.respond(FetchResponses.refused(body, request.header().apiVersion(), refusal));
             return;
         }
         if (replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
             // Refuse before opening a session: follower sessions evict consumer sessions (CVE-2018-1288).
-            request.respond(FetchAnswer.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+            request.respond(FetchResponses.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return;
         }
         request.countAlsoAs(replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
-        FetchSessionCache.Home home = sessions.homeOf(body.sessionId());
+        FetchSessionCache.Owner owner = sessions.ownerOf(body.sessionId());
         int quotaBytes = request.quotas().admitFetch();
-        request.on(home.loop()).run(() -> {
+        request.on(owner.loop()).run(() -> {
             if (quotaBytes == 0) {
-                request.respond(throttled(home, request, body));
+                request.respond(throttled(owner, request, body));
             } else {
-                serve(home, request, body, quotaBytes);
+                serve(owner, request, body, quotaBytes);
             }
         });
     }
@@ -132,7 +132,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
      * A response without partitions (KIP-219). The session takes the request's changes and keeps its unread partitions
      * for the next fetch. A full fetch opens no session, as its response would have to name every partition.
      */
-    private static FetchResponse throttled(FetchSessionCache.Home home, Request request, FetchRequest body) {
+    private static FetchResponse throttled(FetchSessionCache.Owner owner, Request request, FetchRequest body) {
         boolean isFull =
                 body.sessionEpoch() == FetchSessionEpoch.FULL || body.sessionEpoch() == FetchSessionEpoch.FINAL;
         FetchRequest applied = isFull
@@ -142,7 +142,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                         .build()
                 : body;
         ErrorCode error = FetchPlan.of(
-                        home.sessions(),
+                        owner.sessions(),
                         request.header().apiVersion(),
                         request.identity().principal(),
                         false,
@@ -152,25 +152,25 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 ? FetchResponse.builder()
                         .sessionId(isFull ? FetchSessionEpoch.NO_SESSION : body.sessionId())
                         .build()
-                : FetchAnswer.failed(error);
+                : FetchResponses.failed(error);
     }
 
-    private void serve(FetchSessionCache.Home home, Request request, FetchRequest body, int quotaBytes) {
+    private void serve(FetchSessionCache.Owner owner, Request request, FetchRequest body, int quotaBytes) {
         int version = request.header().apiVersion();
         Reader reader = reader(body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
         FetchPlan plan =
-                FetchPlan.of(home.sessions(), version, request.identity().principal(), ofReplica, body);
+                FetchPlan.of(owner.sessions(), version, request.identity().principal(), ofReplica, body);
         FetchSession session = plan.session();
         if (session == null) {
-            request.respond(FetchAnswer.failed(plan.error()));
+            request.respond(FetchResponses.failed(plan.error()));
             return;
         }
         // Followers set their own limit, replica.fetch.response.max.bytes.
         FetchLimits limits =
                 FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : Math.min(quotaBytes, network.maxFetchBytes()));
         FetchOperation operation =
-                new FetchOperation(request.on(home.loop()), session, reader, limits, request.quotas(), results -> {
+                new FetchOperation(request.on(owner.loop()), session, reader, limits, request.quotas(), results -> {
                     count(results, ofReplica);
                     if (isShortOf(limits, results.values())) {
                         sessions.metrics()
@@ -178,13 +178,13 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                     }
                     boolean readCommitted = body.isolationLevel() == READ_COMMITTED;
                     FetchResponse response =
-                            FetchAnswer.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
-                    request.respond(response, () -> FetchAnswer.release(response));
+                            FetchResponses.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
+                    request.respond(response, () -> FetchResponses.release(response));
                 });
         operation.start(partitions, cluster.get().topicNames()::get, request.access());
         request.loop().run(() -> {
             request.parked();
-            request.onAbandoned(() -> home.loop().run(operation::cancel));
+            request.onAbandoned(() -> owner.loop().run(operation::cancel));
         });
     }
 

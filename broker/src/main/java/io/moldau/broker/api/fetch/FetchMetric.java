@@ -1,6 +1,6 @@
 package io.moldau.broker.api.fetch;
 
-/** What is counted of fetches and of their sessions (KIP-227). */
+/** The metrics of fetches and of their sessions (KIP-227). */
 public enum FetchMetric {
     /** Sessions that are open. */
     SESSIONS,

@@ -15,15 +15,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fetch on its way through the partition loops. It visits the stops of its session one after the other and carries
+ * One fetch on its way through the partition loops. It visits the shards of its session one after the other and carries
  * its byte budget along, so that no two loops share state; then it returns to the session's loop, and answers or waits.
  *
  * <p>The first partition in turn that has records gets at least one batch, however large (KIP-74). Turns follow the
  * client's order, and a session moves partitions that returned records to the end, so every partition gets its turn.
- * When an earlier stop has used up the limit before that partition was reached, the fetch repeats the round with that
- * partition's stop first.
+ * When an earlier shard has used up the limit before that partition was reached, the fetch repeats the round with that
+ * partition's shard first.
  *
- * <p>Waiting holds no thread: the stops watch their partitions, and the first change makes the operation read again.
+ * <p>Waiting holds no thread: the shards watch their partitions, and the first change makes the operation read again.
  * Every field belongs to the loop on which the operation runs; the hand-over between loops orders the accesses.
  */
 final class FetchOperation {
@@ -34,7 +34,7 @@ final class FetchOperation {
         DONE
     }
 
-    private final Loop home;
+    private final Loop sessionLoop;
     private final FetchSession session;
     private final Reader reader;
     private final FetchLimits limits;
@@ -44,17 +44,17 @@ final class FetchOperation {
     /** The latest result of every partition that has been read. */
     private final Map<FetchTarget, ReadResult> results = new LinkedHashMap<>();
 
-    private List<FetchStop> stops = List.of();
+    private List<ShardFetch> shardFetches = List.of();
     private State state = State.READING;
     private boolean mayWait;
     private boolean changedMeanwhile;
 
-    /** Whether stops have watched partitions for this operation. */
+    /** Whether shards have watched partitions for this operation. */
     private boolean watched;
 
     /**
-     * Whether the order of the stops was corrected. Once is enough: records that arrive meanwhile can wait for the next
-     * fetch.
+     * Whether the order of the shards was corrected. Once is enough: records that arrive meanwhile can wait for the
+     * next fetch.
      */
     private boolean reordered;
 
@@ -62,18 +62,18 @@ final class FetchOperation {
     private Loop.@Nullable Timer timer;
 
     /**
-     * @param home the session's loop
+     * @param sessionLoop the session's loop
      * @param session not busy
-     * @param reply takes the results, and the slices in them, on the home loop
+     * @param reply takes the results, and the slices in them, on the session's loop
      */
     FetchOperation(
-            Loop home,
+            Loop sessionLoop,
             FetchSession session,
             Reader reader,
             FetchLimits limits,
             RequestQuotas quotas,
             Consumer<Map<FetchTarget, ReadResult>> reply) {
-        this.home = home;
+        this.sessionLoop = sessionLoop;
         this.session = session;
         this.reader = reader;
         this.limits = limits;
@@ -82,17 +82,17 @@ final class FetchOperation {
     }
 
     /**
-     * Reads, and answers when there are enough bytes; on the home loop.
+     * Reads, and answers when there are enough bytes; on the session's loop.
      *
      * @param topicNames the names of topics by their ids
      */
     void start(Partitions partitions, Function<Uuid, @Nullable String> topicNames, Access access) {
-        stops = session.begin(this, home, partitions, topicNames, access, results);
+        shardFetches = session.begin(this, sessionLoop, partitions, topicNames, access, results);
         mayWait = limits.mayWait() && !session.targets().isEmpty();
         read();
     }
 
-    /** Stops waiting because the client has disconnected; on the home loop. */
+    /** Stops waiting because the client has disconnected; on the session's loop. */
     void cancel() {
         mayWait = false;
         if (state == State.WAITING) {
@@ -101,8 +101,8 @@ final class FetchOperation {
     }
 
     /**
-     * Notes that a partition has changed; on the home loop. A change during a round counts as well: the round may have
-     * read that partition before the change.
+     * Notes that a partition has changed; on the session's loop. A change during a round counts as well: the round may
+     * have read that partition before the change.
      */
     void onChange() {
         changedMeanwhile = true;
@@ -126,21 +126,21 @@ final class FetchOperation {
     }
 
     private void visit(int index, boolean mayWait) {
-        if (index == stops.size()) {
-            home.run(this::answerOrWait);
+        if (index == shardFetches.size()) {
+            sessionLoop.run(this::answerOrWait);
             return;
         }
-        FetchStop stop = stops.get(index);
-        stop.shard().loop().run(() -> {
+        ShardFetch shardFetch = shardFetches.get(index);
+        shardFetch.shard().loop().run(() -> {
             long started = quotas.startWork();
             try {
-                bytes = stop.read(reader, limits, bytes, results);
+                bytes = shardFetch.read(reader, limits, bytes, results);
             } finally {
                 quotas.endWork(started);
             }
             boolean waits = mayWait && bytes < limits.minBytes();
             if (waits || session.isKept()) {
-                stop.watch(reader, results, waits);
+                shardFetch.watch(reader, results, waits);
                 watched = true;
             }
             visit(index + 1, mayWait);
@@ -148,7 +148,7 @@ final class FetchOperation {
     }
 
     private void answerOrWait() {
-        FetchStop passedOver = reordered ? null : passedOver();
+        ShardFetch passedOver = reordered ? null : passedOver();
         if (passedOver != null) {
             reordered = true;
             session.visitFirst(passedOver);
@@ -160,13 +160,15 @@ final class FetchOperation {
         } else {
             state = State.WAITING;
             if (timer == null) {
-                timer = home.schedule(limits.maxWaitMs(), this::cancel);
+                timer = sessionLoop.schedule(limits.maxWaitMs(), this::cancel);
             }
         }
     }
 
-    /** The stop of the first partition in turn that has records, if the fetch returned none of them; otherwise null. */
-    private @Nullable FetchStop passedOver() {
+    /**
+     * The shard of the first partition in turn that has records, if the fetch returned none of them; otherwise null.
+     */
+    private @Nullable ShardFetch passedOver() {
         FetchTarget first = null;
         boolean withheld = false;
         for (Map.Entry<FetchTarget, ReadResult> each : results.entrySet()) {
@@ -177,7 +179,7 @@ final class FetchOperation {
                 withheld = result.isWithheld();
             }
         }
-        return withheld && first != null ? first.stop() : null;
+        return withheld && first != null ? first.shardFetch() : null;
     }
 
     /**

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * FetchSessionCacheShard} that opened it; serves one fetch at a time.
  *
  * <p>The cost of a fetch grows with the changes, not with the size of the session: its partitions are spread over
- * {@link FetchStop stops}, one for each partition loop, and each stop knows which of them have changed.
+ * {@link ShardFetch shards}, one for each partition loop, and each shard knows which of them have changed.
  */
 final class FetchSession {
 
@@ -37,7 +37,7 @@ final class FetchSession {
     private final boolean usesTopicIds;
     private final boolean ofReplica;
     private final Map<FetchTarget.Key, FetchTarget> targets = new LinkedHashMap<>();
-    private final List<FetchStop> stops = new ArrayList<>();
+    private final List<ShardFetch> shardFetches = new ArrayList<>();
 
     /**
      * The targets that the next fetch reads even if their partitions have not changed: new ones, those whose position
@@ -123,7 +123,7 @@ final class FetchSession {
             FetchTarget target = targets.remove(key);
             if (target != null) {
                 unsettled.remove(target);
-                target.leaveStop();
+                target.leaveShard();
             }
         }
         for (FetchTarget target : changed) {
@@ -147,17 +147,17 @@ final class FetchSession {
     }
 
     /**
-     * Begins a fetch: the stops will read the unsettled targets.
+     * Begins a fetch: the shards will read the unsettled targets.
      *
-     * @param home the session's loop
+     * @param sessionLoop the session's loop
      * @param topicNames for clients that use topic ids: a topic may have been created or deleted since the last fetch
      * @param access of this fetch; after any change of ACLs all targets of a consumer are authorised again
      * @param results receives an entry for each unsettled target, in the client's order
-     * @return the stops to visit: a live view
+     * @return the shards to visit: a live view
      */
-    List<FetchStop> begin(
+    List<ShardFetch> begin(
             FetchOperation begun,
-            Loop home,
+            Loop sessionLoop,
             Partitions partitions,
             Function<Uuid, @Nullable String> topicNames,
             Access access,
@@ -174,29 +174,29 @@ final class FetchSession {
             target.resolve(topicNames);
             TopicPartition partition = target.resolved();
             if (partition == null) {
-                target.leaveStop();
+                target.leaveShard();
             } else if (restricted
                     && !readable.computeIfAbsent(
                             partition.topic(), topic -> access.allows(Permission.READ_TOPIC, topic))) {
                 results.put(target, ReadResult.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
-                target.leaveStop();
+                target.leaveShard();
             } else {
-                target.moveToStop(stopAt(partitions.shardOf(partition), home));
+                target.moveToShard(fetchOf(partitions.shardOf(partition), sessionLoop));
             }
         }
         unsettled.clear();
-        return stops;
+        return shardFetches;
     }
 
-    private FetchStop stopAt(PartitionShard shard, Loop home) {
-        for (FetchStop stop : stops) {
-            if (stop.shard() == shard) {
-                return stop;
+    private ShardFetch fetchOf(PartitionShard shard, Loop sessionLoop) {
+        for (ShardFetch shardFetch : shardFetches) {
+            if (shardFetch.shard() == shard) {
+                return shardFetch;
             }
         }
-        FetchStop stop = new FetchStop(shard, () -> home.execute(this::onChange));
-        stops.add(stop);
-        return stop;
+        ShardFetch shardFetch = new ShardFetch(shard, () -> sessionLoop.execute(this::onChange));
+        shardFetches.add(shardFetch);
+        return shardFetch;
     }
 
     private void onChange() {
@@ -205,10 +205,10 @@ final class FetchSession {
         }
     }
 
-    /** Makes the next round begin with this stop. Not while the fetch is on another loop. */
-    void visitFirst(FetchStop stop) {
-        stops.remove(stop);
-        stops.add(0, stop);
+    /** Makes the next round begin with this shard. Not while the fetch is on another loop. */
+    void visitFirst(ShardFetch shardFetch) {
+        shardFetches.remove(shardFetch);
+        shardFetches.add(0, shardFetch);
     }
 
     /** Whether more fetches may follow, for which partitions are watched even when this fetch does not wait. */
@@ -233,24 +233,24 @@ final class FetchSession {
     /**
      * Ends the fetch in flight, and the session too if it is closed.
      *
-     * @param watched whether stops have watched partitions for the fetch
+     * @param watched whether shards have watched partitions for the fetch
      */
     void finish(boolean watched) {
         operation = null;
         if (closed && (watched || isKept())) {
-            endStops();
+            endShardFetches();
         }
     }
 
     /** Ends the session, as soon as no fetch is in flight. */
     void close() {
         if (!closed && operation == null) {
-            endStops();
+            endShardFetches();
         }
         closed = true;
     }
 
-    private void endStops() {
-        stops.forEach(stop -> stop.shard().loop().run(stop::end));
+    private void endShardFetches() {
+        shardFetches.forEach(shardFetch -> shardFetch.shard().loop().run(shardFetch::end));
     }
 }

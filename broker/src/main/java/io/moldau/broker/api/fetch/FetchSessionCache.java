@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 public final class FetchSessionCache {
 
     /** One loop and the sessions it owns. */
-    record Home(Loop loop, FetchSessionCacheShard sessions) {}
+    record Owner(Loop loop, FetchSessionCacheShard sessions) {}
 
     /** The memory of one partition of a session, at most. */
     private static final int PARTITION_BYTES = 512;
@@ -20,7 +20,7 @@ public final class FetchSessionCache {
     /** All sessions together may use the heap size divided by this number. */
     private static final int HEAP_PARTS = 8;
 
-    private final List<Home> homes;
+    private final List<Owner> owners;
     private final Counters<FetchMetric> metrics = new Counters<>(FetchMetric.class);
 
     /**
@@ -33,17 +33,17 @@ public final class FetchSessionCache {
             List<? extends Loop> loops, int slots, long heapBytes, Clock clock, RandomGenerator random) {
         int maxPartitions =
                 (int) Math.min(Integer.MAX_VALUE / 2, heapBytes / HEAP_PARTS / PARTITION_BYTES / loops.size());
-        List<Home> each = new ArrayList<>(loops.size());
+        List<Owner> each = new ArrayList<>(loops.size());
         for (int i = 0; i < loops.size(); i++) {
             int share = slots / loops.size() + (i < slots % loops.size() ? 1 : 0);
-            each.add(new Home(
+            each.add(new Owner(
                     loops.get(i),
                     new FetchSessionCacheShard(i, loops.size(), share, maxPartitions, clock, random, metrics)));
         }
-        this.homes = List.copyOf(each);
+        this.owners = List.copyOf(each);
     }
 
-    /** What is counted of the sessions of all loops. */
+    /** The metrics of the sessions of all loops. */
     public Counters<FetchMetric> metrics() {
         return metrics;
     }
@@ -51,13 +51,13 @@ public final class FetchSessionCache {
     /**
      * The loop that serves a fetch: the owner of its session, or for a fetch without one the loop of its connection.
      */
-    Home homeOf(int sessionId) {
+    Owner ownerOf(int sessionId) {
         if (sessionId != FetchSessionEpoch.NO_SESSION) {
-            return homes.get(FetchSessionCacheShard.ownerOf(sessionId, homes.size()));
+            return owners.get(FetchSessionCacheShard.ownerOf(sessionId, owners.size()));
         }
-        for (Home home : homes) {
-            if (home.loop().onLoop()) {
-                return home;
+        for (Owner owner : owners) {
+            if (owner.loop().onLoop()) {
+                return owner;
             }
         }
         throw new IllegalStateException("not on a loop that has connections");

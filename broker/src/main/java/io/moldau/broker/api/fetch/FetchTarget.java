@@ -49,8 +49,8 @@ final class FetchTarget {
     private final Key key;
     private @Nullable TopicPartition resolved;
 
-    /** The stop that reads the partition, once its topic is known. */
-    private @Nullable FetchStop stop;
+    /** The shard that reads the partition, once its topic is known. */
+    private @Nullable ShardFetch shardFetch;
 
     private long turn;
 
@@ -113,23 +113,23 @@ final class FetchTarget {
         }
     }
 
-    /** The stop that reads the partition, or null while its topic is unknown. */
+    /** The shard that reads the partition, or null while its topic is unknown. */
     @Nullable
-    FetchStop stop() {
-        return stop;
+    ShardFetch shardFetch() {
+        return shardFetch;
     }
 
-    /** Moves this target to the stop that reads its partition, where the next fetch reads it. */
-    void moveToStop(FetchStop stop) {
-        this.stop = stop;
-        stop.add(this);
+    /** Moves this target to the shard that reads its partition, where the next fetch reads it. */
+    void moveToShard(ShardFetch shardFetch) {
+        this.shardFetch = shardFetch;
+        shardFetch.add(this);
     }
 
-    /** Removes this target from its stop. */
-    void leaveStop() {
-        if (stop != null) {
-            stop.remove(this);
-            stop = null;
+    /** Removes this target from its shard. */
+    void leaveShard() {
+        if (shardFetch != null) {
+            shardFetch.remove(this);
+            shardFetch = null;
         }
     }
 

@@ -6,7 +6,7 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.txn.TransactionPlacement;
+import io.moldau.broker.txn.TransactionCoordinatorLookup;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiException;
@@ -32,17 +32,17 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     private static final int NO_BROKER = -1;
 
     private final Supplier<MetadataImage> image;
-    private final GroupPlacement placement;
+    private final GroupCoordinatorLookup lookup;
     private final AutoCreation creation;
-    private final TransactionPlacement transactions;
+    private final TransactionCoordinatorLookup transactions;
 
     public FindCoordinatorHandler(
             Supplier<MetadataImage> image,
-            GroupPlacement placement,
+            GroupCoordinatorLookup lookup,
             AutoCreation creation,
-            TransactionPlacement transactions) {
+            TransactionCoordinatorLookup transactions) {
         this.image = image;
-        this.placement = placement;
+        this.lookup = lookup;
         this.creation = creation;
         this.transactions = transactions;
     }
@@ -94,12 +94,12 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
         } else if (!access.allows(Permission.DESCRIBE_GROUP, key)) {
             return failed(key, ErrorCode.GROUP_AUTHORIZATION_FAILED, null);
         }
-        TopicPartition partition = placement.partitionOf(key);
+        TopicPartition partition = lookup.partitionOf(key);
         if (partition == null) {
             creation.requestOffsets();
             return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
         }
-        return at(image.get().brokers().get(placement.leaderOf(partition)), key, listener);
+        return at(image.get().brokers().get(lookup.leaderOf(partition)), key, listener);
     }
 
     private Coordinator findForTransactions(String key, String listener) {

@@ -17,8 +17,8 @@ public final class GroupCalls {
 
     private final CoordinatorCalls<GroupShard> calls;
 
-    public GroupCalls(GroupPlacement placement, Partitions partitions, Coordinators<GroupShard> coordinators) {
-        this.calls = new CoordinatorCalls<>(placement::partitionOf, partitions, coordinators);
+    public GroupCalls(GroupCoordinatorLookup lookup, Partitions partitions, Coordinators<GroupShard> coordinators) {
+        this.calls = new CoordinatorCalls<>(lookup::partitionOf, partitions, coordinators);
     }
 
     /** Calls a group's coordinator: see {@link CoordinatorCalls#call}. */

@@ -28,14 +28,14 @@ import io.moldau.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitRespons
  */
 public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequest> {
 
-    /** Older producers fail for good on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+    /** Older producers fail permanently on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
     private static final int KNOWS_LOADING_SINCE = 2;
 
     /** From this version on, the group's log becomes part of the transaction with its first offsets (KIP-890). */
     private static final int ADDS_PARTITIONS_SINCE = 5;
 
     private final OffsetCommitHandler commits;
-    private final GroupPlacement placement;
+    private final GroupCoordinatorLookup lookup;
     private final Partitions partitions;
     private final TransactionVerifier transactions;
 
@@ -45,11 +45,11 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
      */
     public TxnOffsetCommitHandler(
             OffsetCommitHandler commits,
-            GroupPlacement placement,
+            GroupCoordinatorLookup lookup,
             Partitions partitions,
             TransactionVerifier transactions) {
         this.commits = commits;
-        this.placement = placement;
+        this.lookup = lookup;
         this.partitions = partitions;
         this.transactions = transactions;
     }
@@ -62,7 +62,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     @Override
     public void handle(Request request, TxnOffsetCommitRequest message) {
         int version = request.header().apiVersion();
-        TopicPartition log = placement.partitionOf(message.groupId());
+        TopicPartition log = lookup.partitionOf(message.groupId());
         if (log == null) {
             request.respond(refused(message, ErrorCode.NOT_COORDINATOR));
             return;

@@ -78,7 +78,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
                                 : Unpooled.EMPTY_BUFFER);
             }
         }
-        ProduceAnswer answer = new ProduceAnswer(request, body, cluster);
+        ProduceResponder answer = new ProduceResponder(request, body, cluster);
         Gather<AppendReply> replies = new Gather<>(request.loop(), ids.size(), answer::send);
         ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body, batches, request.access());
         AtomicInteger inUse = new AtomicInteger(ids.size());

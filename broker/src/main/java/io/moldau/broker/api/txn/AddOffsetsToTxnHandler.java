@@ -2,7 +2,7 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
-import io.moldau.broker.api.group.GroupPlacement;
+import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
@@ -21,10 +21,10 @@ public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnR
     private static final int KNOWS_FENCING = 2;
 
     private final TransactionCalls calls;
-    private final GroupPlacement groups;
+    private final GroupCoordinatorLookup groups;
     private final AutoCreation creation;
 
-    public AddOffsetsToTxnHandler(TransactionCalls calls, GroupPlacement groups, AutoCreation creation) {
+    public AddOffsetsToTxnHandler(TransactionCalls calls, GroupCoordinatorLookup groups, AutoCreation creation) {
         this.calls = calls;
         this.groups = groups;
         this.creation = creation;

@@ -4,7 +4,7 @@ import io.moldau.broker.coordinator.CoordinatorCalls;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.txn.TransactionCoordinator;
-import io.moldau.broker.txn.TransactionPlacement;
+import io.moldau.broker.txn.TransactionCoordinatorLookup;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.function.Consumer;
 
@@ -20,8 +20,10 @@ public final class TransactionCalls {
     private final CoordinatorCalls<TransactionCoordinator> calls;
 
     public TransactionCalls(
-            TransactionPlacement placement, Partitions partitions, Coordinators<TransactionCoordinator> coordinators) {
-        this.calls = new CoordinatorCalls<>(placement::partitionOf, partitions, coordinators);
+            TransactionCoordinatorLookup lookup,
+            Partitions partitions,
+            Coordinators<TransactionCoordinator> coordinators) {
+        this.calls = new CoordinatorCalls<>(lookup::partitionOf, partitions, coordinators);
     }
 
     /**

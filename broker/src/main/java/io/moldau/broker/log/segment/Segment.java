@@ -333,9 +333,9 @@ public final class Segment {
     }
 
     /** Closes the segment and renames its files, so that no restart finds them. Returns the new paths. */
-    public List<String> retire() throws IOException {
+    public List<String> markDeleted() throws IOException {
         abandon();
-        return SegmentFiles.retire(disk, directory, baseOffset);
+        return SegmentFiles.markDeleted(disk, directory, baseOffset);
     }
 
     DiskFile file() throws IOException {

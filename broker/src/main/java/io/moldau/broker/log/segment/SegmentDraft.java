@@ -165,8 +165,8 @@ public final class SegmentDraft {
     }
 
     /**
-     * From here on a restart uses the draft. The caller {@link Segment#retire retires} the segments that it replaces
-     * and calls {@link #putInPlace} before it changes anything else in the log.
+     * From here on a restart uses the draft. The caller {@link Segment#markDeleted retires} the segments that it
+     * replaces and calls {@link #putInPlace} before it changes anything else in the log.
      */
     public void commit() throws IOException {
         // The log last: as long as any file is called .cleaned, a restart uses none of them.

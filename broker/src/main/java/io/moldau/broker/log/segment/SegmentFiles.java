@@ -49,7 +49,7 @@ public final class SegmentFiles {
      *
      * @return the new paths
      */
-    static List<String> retire(Disk disk, String directory, long baseOffset) throws IOException {
+    static List<String> markDeleted(Disk disk, String directory, long baseOffset) throws IOException {
         List<String> paths = new ArrayList<>();
         for (String suffix : SEGMENT_SUFFIXES) {
             String path = path(directory, baseOffset, suffix);

@@ -30,8 +30,8 @@ class AwaitMetadataTest {
     private static final byte NO_TAGS = 0;
 
     private final NettyLoopGroup loops = new NettyLoopGroup("home", 1, (where, cause) -> {});
-    private final NettyLoop home = loops.loops().get(0);
-    private final MetadataCache metadata = new MetadataCache(home);
+    private final NettyLoop controllerLoop = loops.loops().get(0);
+    private final MetadataCache metadata = new MetadataCache(controllerLoop);
     private final TestBroker broker = new TestBroker(
             new RequestDispatcher(
                     List.of(new AwaitMetadata<>(new DescribeClusterHandler(metadata, "a-cluster"), metadata)),
@@ -46,7 +46,7 @@ class AwaitMetadataTest {
     }
 
     private void updateMetadata(int controllerId) {
-        home.run(() -> metadata.apply(
+        controllerLoop.run(() -> metadata.apply(
                 UpdateMetadataRequest.builder().controllerId(controllerId).build()));
     }
 
@@ -68,7 +68,7 @@ class AwaitMetadataTest {
         try (RawClient client = new RawClient(broker.port())) {
             // The loop is held until the update, so that the timeout cannot come first.
             CompletableFuture<Void> sent = new CompletableFuture<>();
-            home.execute(() -> {
+            controllerLoop.execute(() -> {
                 sent.join();
                 updateMetadata(7);
             });

@@ -84,7 +84,7 @@ public final class OneBroker implements BrokerChannel {
                 new Publisher(this, LISTENER),
                 1,
                 "cluster",
-                LeaderPolicy.CALM,
+                LeaderPolicy.NO_AUTO_REBALANCE,
                 Map.of()));
         forwarder = new Forwarder(
                 1,
@@ -113,7 +113,7 @@ public final class OneBroker implements BrokerChannel {
         BrokerNode node =
                 new BrokerNode(List.of(new Endpoint(LISTENER, SecurityProtocol.PLAINTEXT, "h", 9092)), null, -1, 0);
         stored.listen(controller::onConfig);
-        membership.follow(new ConfigFeed(store, stored), () -> {});
+        membership.watch(new ConfigFeed(store, stored), () -> {});
         membership.join(
                 new BrokerRegistrar(store, loop, 1, node, 1_000),
                 controller,

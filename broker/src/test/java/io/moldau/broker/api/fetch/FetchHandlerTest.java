@@ -36,7 +36,7 @@ class FetchHandlerTest {
                 "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT"));
         all.putAll(properties);
         FetchSessionCache sessions = new FetchSessionCache(
-                List.of(broker.home), 1, 1 << 20, broker.scheduler.clock(), new SplittableRandom(1));
+                List.of(broker.controllerLoop), 1, 1 << 20, broker.scheduler.clock(), new SplittableRandom(1));
         ServedHandlers served = new ServedHandlers(
                 broker.scheduler,
                 new FetchHandler(

@@ -46,12 +46,12 @@ class FetchOperationTest {
     private FetchOperation fetch(List<FetchTarget> targets, FetchLimits limits) {
         FetchSession session =
                 new FetchSession(FetchSessionEpoch.NO_SESSION, Principal.ANONYMOUS, false, false, targets, 0);
-        FetchOperation operation =
-                new FetchOperation(fixture.home, session, Reader.CONSUMER, limits, RequestQuotas.NONE, all -> {
-                    fixture.home.assertOnLoop();
+        FetchOperation operation = new FetchOperation(
+                fixture.controllerLoop, session, Reader.CONSUMER, limits, RequestQuotas.NONE, all -> {
+                    fixture.controllerLoop.assertOnLoop();
                     replies.add(targets.stream().map(all::get).toArray(ReadResult[]::new));
                 });
-        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
+        fixture.controllerLoop.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
         return operation;
     }
@@ -223,7 +223,7 @@ class FetchOperationTest {
     @Test
     void stopsWaitingWhenTheClientDisconnects() {
         FetchOperation operation = fetch(0, 0, limits(WAIT_MS, 1, MANY));
-        fixture.home.call(operation::cancel);
+        fixture.controllerLoop.call(operation::cancel);
         fixture.scheduler.runReady();
         reply();
         append(ZERO);

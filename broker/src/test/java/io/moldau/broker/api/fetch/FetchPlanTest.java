@@ -105,7 +105,7 @@ class FetchPlanTest {
         for (FetchTarget target : sessionOf(plan).targets()) {
             all.put(target, results[all.size()]);
         }
-        return FetchAnswer.of(sessionOf(plan), plan.onlyChanged(), all, false, NO_HINTS);
+        return FetchResponses.of(sessionOf(plan), plan.onlyChanged(), all, false, NO_HINTS);
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.cluster.OneBroker;
 import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.broker.txn.TransactionPlacement;
+import io.moldau.broker.txn.TransactionCoordinatorLookup;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.policy.NewTopic;
@@ -27,11 +27,12 @@ import org.junit.jupiter.api.Test;
 class FindCoordinatorTest {
 
     private final OneBroker broker = new OneBroker(Map.of("offsets.topic.num.partitions", "4"));
-    private final GroupPlacement placement = new GroupPlacement(broker.metadata::image);
-    private final TransactionPlacement transactions = new TransactionPlacement(broker.store, broker.metadata::image);
+    private final GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(broker.metadata::image);
+    private final TransactionCoordinatorLookup transactions =
+            new TransactionCoordinatorLookup(broker.store, broker.metadata::image);
     private final FindCoordinatorHandler handler = new FindCoordinatorHandler(
             broker.metadata::image,
-            placement,
+            lookup,
             new AutoCreation(
                     broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image),
             transactions);
@@ -153,7 +154,7 @@ class FindCoordinatorTest {
         find(0, 0, "group");
 
         assertThat(List.of("group", "polygenelubricants", "").stream()
-                        .map(placement::partitionOf)
+                        .map(lookup::partitionOf)
                         .map(Objects::toString))
                 .containsExactly("__consumer_offsets-3", "__consumer_offsets-0", "__consumer_offsets-0");
     }

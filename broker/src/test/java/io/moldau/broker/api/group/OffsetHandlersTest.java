@@ -50,13 +50,14 @@ class OffsetHandlersTest {
 
     private final PartitionFixture broker = new PartitionFixture(1).with("cleanup.policy", "compact");
     private final BrokerConfig config = BrokerConfig.of(Map.of("broker.id", "1"));
-    private final MetadataCache metadata = new MetadataCache(broker.home);
+    private final MetadataCache metadata = new MetadataCache(broker.controllerLoop);
     private final Coordinators<GroupShard> groups = new Coordinators<>(
             new GroupCoordinatorKind(config.groups(), broker.scheduler.clock(), () -> new SplittableRandom(1)),
             config.coordinator(),
             List.of(broker.loopOf(OFFSETS)),
             broker.scheduler.clock());
-    private final GroupCalls calls = new GroupCalls(new GroupPlacement(metadata::image), broker.partitions(), groups);
+    private final GroupCalls calls =
+            new GroupCalls(new GroupCoordinatorLookup(metadata::image), broker.partitions(), groups);
     private final ServedHandlers served = new ServedHandlers(
             broker.scheduler,
             new OffsetCommitHandler(calls, metadata::image),
@@ -67,7 +68,7 @@ class OffsetHandlersTest {
     void lead() {
         broker.observer = groups.observer(broker.loopOf(OFFSETS));
         broker.lead(OFFSETS);
-        broker.home.call(() -> metadata.apply(UpdateMetadataRequest.builder()
+        broker.controllerLoop.call(() -> metadata.apply(UpdateMetadataRequest.builder()
                 .topicStates(List.of(topic(OFFSETS.topic(), 1), topic("t", 2)))
                 .build()));
     }

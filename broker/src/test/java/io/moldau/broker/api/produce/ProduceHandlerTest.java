@@ -112,7 +112,7 @@ class ProduceHandlerTest {
         Dialer dialer = new Dialer(
                 transport,
                 broker.scheduler.clock(),
-                broker.home,
+                broker.controllerLoop,
                 new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));
         return new TransactionVerifier(id -> coordinator, endpoint.listener(), dialer, new SplittableRandom(1), true);
     }

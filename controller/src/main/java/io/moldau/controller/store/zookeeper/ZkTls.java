@@ -99,7 +99,7 @@ final class ZkTls {
         client.setProperty(key, NETTY);
     }
 
-    /** The client itself would only log a bad store, and try again for ever. */
+    /** The client itself would only log a bad store, and try again forever. */
     private static void check(ZKClientConfig client) {
         try (ClientX509Util tls = new ClientX509Util()) {
             tls.createNettySslContextForClient(client);

@@ -67,7 +67,7 @@ final class GssapiServer implements ServerMechanism {
 
     /**
      * The name in the ticket is the identity, whichever authorization id the client sends (CVE-2017-12610). A different
-     * id is no reason to refuse: kafka-python sends the name of the broker's service.
+     * id is not a reason to refuse: kafka-python sends the name of the broker's service.
      */
     private static void authorize(Callback[] callbacks) {
         for (Callback callback : callbacks) {

@@ -152,7 +152,7 @@ public final class BrokerClient {
         }
 
         @Override
-        public void onRoom() {
+        public void onCapacity() {
             sendWaiting();
         }
 

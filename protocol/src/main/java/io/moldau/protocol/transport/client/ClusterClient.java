@@ -42,7 +42,7 @@ public final class ClusterClient {
     private final List<BrokerClient> bootstrap = new ArrayList<>();
     private final Map<Integer, BrokerClient> brokers = new HashMap<>();
 
-    /** The second connections, for {@link #sendApart}. */
+    /** The second connections, for {@link #sendOnSecondConnection}. */
     private final Map<Integer, BrokerClient> secondConnections = new HashMap<>();
 
     private final ClientMetrics metrics;
@@ -179,7 +179,7 @@ public final class ClusterClient {
     }
 
     /**
-     * Requests newer metadata, because an error shows that the present metadata is outdated. One request serves many
+     * Requests newer metadata, because an error shows that the current metadata is outdated. One request serves many
      * calls.
      */
     public void refreshMetadata() {
@@ -202,7 +202,7 @@ public final class ClusterClient {
      * Sends a call over a second connection: for calls that must not wait for others, or delay others, because the
      * responses on one connection arrive in the order of the requests.
      */
-    public void sendApart(int brokerId, Call<?> call) {
+    public void sendOnSecondConnection(int brokerId, Call<?> call) {
         loop.assertOnLoop();
         Broker broker = metadata.brokers().get(brokerId);
         if (broker == null || closed) {

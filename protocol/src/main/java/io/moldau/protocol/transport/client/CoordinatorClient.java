@@ -118,7 +118,7 @@ public final class CoordinatorClient {
             waiting.add(request);
             search();
         } else {
-            client.sendApart(node, call(request));
+            client.sendOnSecondConnection(node, call(request));
         }
     }
 
@@ -242,7 +242,7 @@ public final class CoordinatorClient {
             node = found;
             LOG.info("{} {}: coordinator {}", kind.words, key, found);
             for (Request<?> next = waiting.poll(); next != null; next = waiting.poll()) {
-                client.sendApart(node, call(next));
+                client.sendOnSecondConnection(node, call(next));
             }
         }
     }

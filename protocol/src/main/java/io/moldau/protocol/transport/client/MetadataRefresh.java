@@ -146,7 +146,7 @@ final class MetadataRefresh {
         }
     }
 
-    /** Adds what a broker would answer if it could be asked for these topics. */
+    /** Adds INVALID_TOPIC_EXCEPTION for the topics whose names are too long to request. */
     private MetadataResponse withTooLongNames(MetadataResponse response) {
         List<MetadataResponseTopic> refused = topics.stream()
                 .filter(name -> name.length() > MAX_NAME_LENGTH)
@@ -220,7 +220,7 @@ final class MetadataRefresh {
             }
         }
 
-        /** Whether this attempt was the present one until now. */
+        /** Ends this attempt; returns false if it had ended already. */
         private boolean end() {
             if (closed || inFlight != this) {
                 return false;

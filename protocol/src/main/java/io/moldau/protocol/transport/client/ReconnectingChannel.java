@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection to one broker that reconnects whenever it ends, until {@link #close}. On the dialer's loop only.
  *
- * <p>The backoff grows with the failures in a row. The end of a stable connection is no failure: the next attempt may
- * follow at once, and if the broker refuses it, its process has ended.
+ * <p>The backoff grows with the failures in a row. The end of a stable connection is not a failure: the next attempt
+ * may follow at once, and if the broker refuses it, its process has ended.
  */
 public final class ReconnectingChannel {
 
@@ -24,7 +24,7 @@ public final class ReconnectingChannel {
         void onReady();
 
         /** A call ended or the connection is writable again, so {@link #canSend} may have become true. */
-        default void onRoom() {}
+        default void onCapacity() {}
 
         /**
          * The broker could not be reached; another attempt follows.
@@ -141,7 +141,7 @@ public final class ReconnectingChannel {
         channel.send(call);
     }
 
-    /** Closes the present connection; its calls fail. This does not count as a failure. */
+    /** Closes the current connection; its calls fail. This does not count as a failure. */
     public void disconnect() {
         if (channel == null) {
             return;
@@ -154,7 +154,7 @@ public final class ReconnectingChannel {
         }
     }
 
-    /** Closes the channel for good; calls in flight fail before this returns. */
+    /** Closes the channel permanently; calls in flight fail before this returns. */
     public void close() {
         closed = true;
         if (retry != null) {
@@ -178,8 +178,8 @@ public final class ReconnectingChannel {
         }
 
         @Override
-        public void onRoom() {
-            listener.onRoom();
+        public void onCapacity() {
+            listener.onCapacity();
         }
 
         @Override

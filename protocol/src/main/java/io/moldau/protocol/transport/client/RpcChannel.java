@@ -44,7 +44,7 @@ public final class RpcChannel {
         void onReady();
 
         /** A call ended or the connection is writable again, so {@link RpcChannel#canSend} may have become true. */
-        default void onRoom() {}
+        default void onCapacity() {}
 
         /**
          * The connection ended or could not be opened; called once.
@@ -184,7 +184,7 @@ public final class RpcChannel {
             state = new Reauthenticating(waiting.connection(), true);
             negotiation.authenticate();
         } else if (!(state instanceof Ended)) {
-            listener.onRoom();
+            listener.onCapacity();
         }
     }
 
@@ -253,7 +253,7 @@ public final class RpcChannel {
             if (before instanceof Negotiating) {
                 listener.onReady();
             } else {
-                listener.onRoom();
+                listener.onCapacity();
             }
         }
 

@@ -47,7 +47,7 @@ public final class NettyTransport implements Transport {
         if (!(loop instanceof NettyLoop nettyLoop)) {
             throw new IllegalArgumentException("not a loop of this transport: " + loop.name());
         }
-        new Dial(host, port, timeoutMs, nettyLoop, group.socketClass(), options, handler).start(resolver);
+        new ConnectAttempt(host, port, timeoutMs, nettyLoop, group.socketClass(), options, handler).start(resolver);
     }
 
     @Override

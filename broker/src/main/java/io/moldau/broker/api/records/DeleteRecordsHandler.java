@@ -1,6 +1,7 @@
-package io.moldau.broker.api;
+package io.moldau.broker.api.records;
 
 import io.moldau.broker.acl.Permission;
+import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.DeletionReply;

@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a group to the partition that stores it, by Kafka's rule. Immutable; any thread. */
-public final class GroupPlacement {
+public final class GroupCoordinatorLookup {
 
     private final Supplier<MetadataImage> image;
 
-    public GroupPlacement(Supplier<MetadataImage> image) {
+    public GroupCoordinatorLookup(Supplier<MetadataImage> image) {
         this.image = image;
     }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
  * launcher records the classes that this loads, so that later starts find them parsed and verified.
  */
 @Command(description = "Runs a short session, from which the launcher records the classes that a start needs.")
-public final class Rehearsal implements Callable<Integer> {
+public final class TrainingRun implements Callable<Integer> {
 
     private static final String TOPIC = "rehearsal";
 
@@ -29,8 +29,8 @@ public final class Rehearsal implements Callable<Integer> {
     private final BrokerLauncher launcher;
     private final ToIntFunction<List<String>> program;
 
-    /** A rehearsal that runs commands with {@code program}, which returns their exit codes. */
-    public Rehearsal(Console console, BrokerLauncher launcher, ToIntFunction<List<String>> program) {
+    /** A training run that runs commands with {@code program}, which returns their exit codes. */
+    public TrainingRun(Console console, BrokerLauncher launcher, ToIntFunction<List<String>> program) {
         this.console = console;
         this.launcher = launcher;
         this.program = program;

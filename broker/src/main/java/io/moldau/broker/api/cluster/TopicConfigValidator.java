@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The settings of a topic. */
-record TopicSubject(String topic, BrokerConfig broker, MetadataImage cluster) implements ConfigSubject {
+record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage cluster) implements ConfigValidator {
 
     @Override
     public ConfigEntity entity() {

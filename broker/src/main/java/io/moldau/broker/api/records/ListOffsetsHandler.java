@@ -1,8 +1,9 @@
-package io.moldau.broker.api;
+package io.moldau.broker.api.records;
 
 import io.moldau.broker.acl.Permission;
-import io.moldau.broker.api.PartitionCalls.Call;
+import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.Duplicates;
+import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partition;

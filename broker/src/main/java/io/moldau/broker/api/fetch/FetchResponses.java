@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Builds the response to a fetch, and records in the session what the response contains. Stateless. */
-final class FetchAnswer {
+final class FetchResponses {
 
     /** Comparable, so that a hash table stays fast when a client chooses names with equal hashes. */
     private record Topic(Uuid id, String name) implements Comparable<Topic> {
@@ -36,7 +36,7 @@ final class FetchAnswer {
         }
     }
 
-    private FetchAnswer() {}
+    private FetchResponses() {}
 
     /** A response that consists of an error. */
     static FetchResponse failed(ErrorCode error) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The partitions of a session that a fetch reads: those that may have changed. */
-class FetchStopTest {
+class ShardFetchTest {
 
     private static final int FOLLOWER = 2;
     private static final int WAIT_MS = 500;
@@ -52,14 +52,14 @@ class FetchStopTest {
 
     private void fetch(Reader reader, FetchLimits limits) {
         FetchOperation operation =
-                new FetchOperation(fixture.home, session, reader, limits, RequestQuotas.NONE, results -> {
+                new FetchOperation(fixture.controllerLoop, session, reader, limits, RequestQuotas.NONE, results -> {
                     results.forEach((target, result) -> {
                         session.sent(target, result);
                         result.slice().close();
                     });
                     answers.add(results);
                 });
-        fixture.home.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
+        fixture.controllerLoop.execute(() -> operation.start(fixture.partitions(), id -> null, Access.UNRESTRICTED));
         fixture.scheduler.runReady();
     }
 
@@ -73,14 +73,14 @@ class FetchStopTest {
     }
 
     /** Reads from an offset, and returns whether the next fetch skips the partition. */
-    private boolean rests(Reader reader, long offset) {
+    private boolean isClean(Reader reader, long offset) {
         move(ZERO, offset);
         assertThat(partitionsRead(reader)).containsExactly(0);
         assertThat(answers.get(0).values()).extracting(ReadResult::error).containsExactly(ErrorCode.NONE);
-        return rests(reader);
+        return isClean(reader);
     }
 
-    private boolean rests(Reader reader) {
+    private boolean isClean(Reader reader) {
         return partitionsRead(reader).isEmpty();
     }
 
@@ -88,70 +88,70 @@ class FetchStopTest {
     void aConsumerAtTheHighWatermarkRestsUntilItMoves() {
         lead(0, List.of(BROKER));
         append(ZERO);
-        assertThat(rests(Reader.CONSUMER, 0)).as("there were records").isFalse();
-        assertThat(rests(Reader.CONSUMER, 1)).isTrue();
+        assertThat(isClean(Reader.CONSUMER, 0)).as("there were records").isFalse();
+        assertThat(isClean(Reader.CONSUMER, 1)).isTrue();
         append(ZERO);
-        assertThat(rests(Reader.CONSUMER)).isFalse();
+        assertThat(isClean(Reader.CONSUMER)).isFalse();
     }
 
     @Test
     void aFollowerInSyncRestsUntilTheLogGrows() {
         lead(0, BOTH);
-        assertThat(rests(REPLICA, 0)).isTrue();
+        assertThat(isClean(REPLICA, 0)).isTrue();
         append(ZERO);
-        assertThat(rests(REPLICA)).isFalse();
+        assertThat(isClean(REPLICA)).isFalse();
     }
 
     @Test
     void aFollowerReceivesAHighWatermarkThatOtherFollowersAdvanced() {
         fixture.follow(ZERO, TOPIC_ID, 0, BROKER, List.of(BROKER, FOLLOWER, 3), List.of(BROKER, FOLLOWER, 3));
         append(ZERO);
-        assertThat(rests(REPLICA, 1)).isTrue();
+        assertThat(isClean(REPLICA, 1)).isTrue();
         fixture.fetchAs(3, ZERO, 1, -1);
         assertThat(fixture.find(ZERO).highWatermark()).isOne();
-        assertThat(rests(REPLICA)).isFalse();
-        assertThat(rests(REPLICA)).as("it has received the high watermark").isTrue();
+        assertThat(isClean(REPLICA)).isFalse();
+        assertThat(isClean(REPLICA)).as("it has received the high watermark").isTrue();
     }
 
     @Test
     void aFollowerThatMayJoinTheIsrIsReadEachTime() {
         lead(0, List.of(BROKER));
         fixture.dead.add(FOLLOWER);
-        assertThat(rests(REPLICA, 0)).isFalse();
+        assertThat(isClean(REPLICA, 0)).isFalse();
         fixture.dead.clear();
-        assertThat(rests(REPLICA, 0)).isTrue();
+        assertThat(isClean(REPLICA, 0)).isTrue();
         assertThat(fixture.controller.open()).containsExactly(BOTH);
-        fixture.home.call(() -> fixture.controller.refuse(ErrorCode.INELIGIBLE_REPLICA));
+        fixture.controllerLoop.call(() -> fixture.controller.refuse(ErrorCode.INELIGIBLE_REPLICA));
         fixture.scheduler.runReady();
-        assertThat(rests(REPLICA)).as("the controller refused the proposal").isFalse();
+        assertThat(isClean(REPLICA)).as("the controller refused the proposal").isFalse();
     }
 
     @Test
     void aNewLeaderEpochOrLogStartOffsetWakesATarget() {
         lead(0, List.of(BROKER));
         append(ZERO);
-        assertThat(rests(Reader.CONSUMER, 1)).isTrue();
+        assertThat(isClean(Reader.CONSUMER, 1)).isTrue();
         lead(1, List.of(BROKER));
-        assertThat(rests(Reader.CONSUMER)).isFalse();
-        assertThat(rests(Reader.CONSUMER)).isTrue();
+        assertThat(isClean(Reader.CONSUMER)).isFalse();
+        assertThat(isClean(Reader.CONSUMER)).isTrue();
         fixture.on(ZERO, shard -> {
             shard.require(ZERO).log().advanceLogStartOffset(1);
             return true;
         });
-        assertThat(rests(Reader.CONSUMER)).as("as retention does").isFalse();
-        assertThat(rests(Reader.CONSUMER)).isTrue();
+        assertThat(isClean(Reader.CONSUMER)).as("as retention does").isFalse();
+        assertThat(isClean(Reader.CONSUMER)).isTrue();
     }
 
     @Test
     void aRecreatedPartitionWakesATarget() {
         lead(0, List.of(BROKER));
-        assertThat(rests(Reader.CONSUMER, 0)).isTrue();
+        assertThat(isClean(Reader.CONSUMER, 0)).isTrue();
         fixture.stop(ZERO, -2, true);
         lead(0, List.of(BROKER));
-        assertThat(rests(Reader.CONSUMER)).isFalse();
-        assertThat(rests(Reader.CONSUMER)).isTrue();
+        assertThat(isClean(Reader.CONSUMER)).isFalse();
+        assertThat(isClean(Reader.CONSUMER)).isTrue();
         append(ZERO);
-        assertThat(rests(Reader.CONSUMER)).isFalse();
+        assertThat(isClean(Reader.CONSUMER)).isFalse();
     }
 
     @Test
@@ -169,7 +169,7 @@ class FetchStopTest {
     @Test
     void aChangeOfARestingPartitionWakesTheWaitingFetch() {
         fixture.lead(ZERO);
-        assertThat(rests(Reader.CONSUMER, 0)).isTrue();
+        assertThat(isClean(Reader.CONSUMER, 0)).isTrue();
         answers.clear();
         fetch(Reader.CONSUMER, new FetchLimits(WAIT_MS, 1, MANY));
         assertThat(answers).isEmpty();
@@ -191,7 +191,7 @@ class FetchStopTest {
         session.advance(List.of(), List.of(FetchTarget.Key.named(ZERO.topic(), 0)), 0);
         fetch(Reader.CONSUMER, new FetchLimits(WAIT_MS, 1, MANY));
         assertThat(fixture.waiters(ZERO)).as("forgotten").isZero();
-        fixture.home.call(session::close);
+        fixture.controllerLoop.call(session::close);
         fixture.scheduler.runReady();
         assertThat(fixture.waiters(ONE)).as("a fetch still waits").isOne();
         fixture.scheduler.advance(WAIT_MS);

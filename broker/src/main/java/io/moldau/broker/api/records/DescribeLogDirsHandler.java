@@ -1,5 +1,6 @@
-package io.moldau.broker.api;
+package io.moldau.broker.api.records;
 
+import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.network.Request;
@@ -58,8 +59,8 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                 new Gather<>(storeLoop, shards.size(), perShard -> request.respond(response(perShard)));
         for (int i = 0; i < shards.size(); i++) {
             PartitionShard shard = shards.get(i);
-            int place = i;
-            shard.loop().run(() -> sizes.put(place, sizes(shard, wanted)));
+            int index = i;
+            shard.loop().run(() -> sizes.put(index, sizes(shard, wanted)));
         }
     }
 

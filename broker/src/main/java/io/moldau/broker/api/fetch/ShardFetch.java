@@ -23,28 +23,28 @@ import java.util.Set;
 /**
  * The partitions of a fetch session that live in one shard, and which of them have changed. Owned by the shard's loop.
  *
- * <p>A target is either awake or at rest. The last result of a resting target is valid until its partition changes,
- * which wakes the target. Fetches read only the targets that are awake.
+ * <p>A target is either dirty or clean. The last result of a clean target is valid until its partition changes, which
+ * makes the target dirty. Fetches read only the dirty targets.
  */
-final class FetchStop {
+final class ShardFetch {
 
     private final PartitionShard shard;
 
     /** Runs when a partition changes for which a fetch waits. */
     private final Runnable onChange;
 
-    /** Written by the session while no fetch is in flight, and applied by the next fetch that visits this stop. */
-    private final List<FetchTarget> arriving = new ArrayList<>();
+    /** Written by the session while no fetch is in flight, and applied by the next fetch that visits this shard. */
+    private final List<FetchTarget> added = new ArrayList<>();
 
-    private final List<FetchTarget> leaving = new ArrayList<>(0);
+    private final List<FetchTarget> removed = new ArrayList<>(0);
 
-    private final Set<FetchTarget> awake = new LinkedHashSet<>();
+    private final Set<FetchTarget> dirty = new LinkedHashSet<>();
     private final Map<FetchTarget, Watch> watches = new HashMap<>();
 
     /** Whether a fetch waits for the next change. */
     private boolean awaited;
 
-    FetchStop(PartitionShard shard, Runnable onChange) {
+    ShardFetch(PartitionShard shard, Runnable onChange) {
         this.shard = shard;
         this.onChange = onChange;
     }
@@ -53,29 +53,29 @@ final class FetchStop {
         return shard;
     }
 
-    /** Adds a target, or wakes one that is here already, for the next fetch. On the session's loop. */
+    /** Adds a target, or marks a known one as dirty, for the next fetch. On the session's loop. */
     void add(FetchTarget target) {
-        arriving.add(target);
+        added.add(target);
     }
 
     /** Removes a target, with effect from the next fetch. On the session's loop. */
     void remove(FetchTarget target) {
-        leaving.add(target);
+        removed.add(target);
     }
 
     /**
      * Reads every partition that may have changed, within the rest of the limits.
      *
-     * @param bytesSoFar the bytes that earlier stops read
+     * @param bytesSoFar the bytes that earlier shards read
      * @param results receives a result for each partition that is read
-     * @return the bytes read so far, including this stop
+     * @return the bytes read so far, including this shard
      */
     int read(Reader reader, FetchLimits limits, int bytesSoFar, Map<FetchTarget, ReadResult> results) {
-        leaving.forEach(this::forget);
-        leaving.clear();
-        awake.addAll(arriving);
-        arriving.clear();
-        List<FetchTarget> inTurn = new ArrayList<>(awake);
+        removed.forEach(this::forget);
+        removed.clear();
+        dirty.addAll(added);
+        added.clear();
+        List<FetchTarget> inTurn = new ArrayList<>(dirty);
         inTurn.sort(Comparator.comparingLong(FetchTarget::turn));
         int bytes = bytesSoFar;
         for (FetchTarget target : inTurn) {
@@ -114,7 +114,8 @@ final class FetchStop {
     }
 
     /**
-     * Watches the partitions that were read: targets with nothing more to report rest until their partition changes.
+     * Watches the partitions that were read: targets with nothing more to report are clean until their partition
+     * changes.
      *
      * @param results as {@link #read} left them
      * @param awaited whether a fetch waits for the next change. Changes of throttled partitions do not wake it,
@@ -122,20 +123,20 @@ final class FetchStop {
      */
     void watch(Reader reader, Map<FetchTarget, ReadResult> results, boolean awaited) {
         this.awaited = awaited;
-        awake.removeIf(target -> {
+        dirty.removeIf(target -> {
             ReadResult result = results.get(target);
-            boolean rests = result != null && result.isFinal();
+            boolean isClean = result != null && result.isFinal();
             boolean waits = awaited && result != null && !result.isUrgent() && result.throttle() != Throttle.HELD_BACK;
-            Partition partition = rests || waits ? shard.find(target.partition()) : null;
+            Partition partition = isClean || waits ? shard.find(target.partition()) : null;
             if (partition != null) {
                 watches.computeIfAbsent(target, watched -> new Watch(watched, partition.waiters(reader)));
             }
-            return rests && partition != null;
+            return isClean && partition != null;
         });
     }
 
     private void forget(FetchTarget target) {
-        awake.remove(target);
+        dirty.remove(target);
         Watch watch = watches.remove(target);
         if (watch != null) {
             watch.end();
@@ -162,13 +163,13 @@ final class FetchStop {
 
         @Override
         public void changed() {
-            awake.add(target);
+            dirty.add(target);
         }
 
         @Override
         public void wake() {
             watches.remove(target);
-            awake.add(target);
+            dirty.add(target);
             if (awaited) {
                 awaited = false;
                 onChange.run();

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Collects every problem and warning about a configuration, so that one start reports them all. Confined to the thread
  * that builds the configuration.
  */
-final class Review {
+final class ConfigValidation {
 
     /** Keys of librdkafka, which appear in properties files that are shared with kcat. */
     private static final Set<String> LIBRDKAFKA_KEYS = Set.of("ssl.ca.location", "sasl.username", "sasl.password");

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Turns the results of the partitions into the response that the producer's {@code acks} calls for. */
-final class ProduceAnswer {
+final class ProduceResponder {
 
     private final Request request;
     private final ProduceRequest body;
     private final Supplier<MetadataImage> cluster;
 
-    ProduceAnswer(Request request, ProduceRequest body, Supplier<MetadataImage> cluster) {
+    ProduceResponder(Request request, ProduceRequest body, Supplier<MetadataImage> cluster) {
         this.request = request;
         this.body = body;
         this.cluster = cluster;

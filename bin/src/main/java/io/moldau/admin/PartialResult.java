@@ -14,11 +14,11 @@ import java.util.function.Function;
  * @param found the data from the brokers that answered
  * @param missing an error message for each broker that did not answer, by broker id
  */
-public record Answers<T>(T found, SortedMap<Integer, String> missing) {
+public record PartialResult<T>(T found, SortedMap<Integer, String> missing) {
 
     /** A result to which every broker contributed. */
-    public static <T> Answers<T> complete(T found) {
-        return new Answers<>(found, Collections.emptySortedMap());
+    public static <T> PartialResult<T> complete(T found) {
+        return new PartialResult<>(found, Collections.emptySortedMap());
     }
 
     /**
@@ -43,14 +43,14 @@ public record Answers<T>(T found, SortedMap<Integer, String> missing) {
     }
 
     /** Transforms the data, and keeps the missing brokers. */
-    public <R> Answers<R> map(Function<? super T, ? extends R> form) {
-        return new Answers<>(form.apply(found), missing);
+    public <R> PartialResult<R> map(Function<? super T, ? extends R> form) {
+        return new PartialResult<>(form.apply(found), missing);
     }
 
     /** Combines two results; a broker is missing if it is missing from either. */
-    public <U, R> Answers<R> with(Answers<U> other, BiFunction<? super T, ? super U, ? extends R> joined) {
+    public <U, R> PartialResult<R> with(PartialResult<U> other, BiFunction<? super T, ? super U, ? extends R> joined) {
         SortedMap<Integer, String> either = new TreeMap<>(missing);
         either.putAll(other.missing);
-        return new Answers<>(joined.apply(found, other.found), either);
+        return new PartialResult<>(joined.apply(found, other.found), either);
     }
 }

@@ -14,16 +14,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Producers get an epoch with each transaction (KIP-890) where every live broker is Moldau. */
-class TransactionPlacementTest {
+class TransactionCoordinatorLookupTest {
 
     private final OneBroker broker = new OneBroker();
-    private final TransactionPlacement placement = new TransactionPlacement(broker.store, broker.metadata::image);
+    private final TransactionCoordinatorLookup lookup =
+            new TransactionCoordinatorLookup(broker.store, broker.metadata::image);
 
     @BeforeEach
     void followBrokers() {
         broker.loop.call(() -> {
-            broker.metadata.listen(placement::onImage);
-            placement.onImage(broker.metadata.image());
+            broker.metadata.listen(lookup::onImage);
+            lookup.onImage(broker.metadata.image());
         });
         broker.scheduler.runReady();
     }
@@ -49,19 +50,19 @@ class TransactionPlacementTest {
 
     @Test
     void aKafkaBrokerTakesTheFeatureAwayAsLongAsItLives() {
-        FinalizedFeatures alone = placement.features();
+        FinalizedFeatures alone = lookup.features();
         assertThat(alone.transactionVersion()).isEqualTo(2);
         join(2, false);
-        FinalizedFeatures two = placement.features();
+        FinalizedFeatures two = lookup.features();
         assertThat(two.transactionVersion()).isEqualTo(2);
         join(3, true);
-        FinalizedFeatures mixed = placement.features();
+        FinalizedFeatures mixed = lookup.features();
         assertThat(mixed.transactionVersion()).isZero();
         leave(3);
-        FinalizedFeatures again = placement.features();
+        FinalizedFeatures again = lookup.features();
         assertThat(again.transactionVersion()).isEqualTo(2);
         join(3, true);
-        FinalizedFeatures last = placement.features();
+        FinalizedFeatures last = lookup.features();
         assertThat(last.transactionVersion()).isZero();
         assertThat(List.of(alone, two, mixed, again, last))
                 .as("clients believe the highest epoch")
@@ -83,6 +84,6 @@ class TransactionPlacementTest {
                     outcome -> {});
         });
         broker.scheduler.runReady();
-        assertThat(placement.features().transactionVersion()).isEqualTo(2);
+        assertThat(lookup.features().transactionVersion()).isEqualTo(2);
     }
 }

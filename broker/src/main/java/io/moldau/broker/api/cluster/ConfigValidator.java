@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The resource whose settings change, and the rules for its settings. */
-interface ConfigSubject {
+interface ConfigValidator {
 
     /** The entity under which the settings are stored. */
     ConfigEntity entity();

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns callbacks into futures, so that the startup sequence reads from top to bottom. Every future completes on the
- * home loop.
+ * controller loop.
  */
-final class Steps {
+final class StartupSteps {
 
-    private Steps() {}
+    private StartupSteps() {}
 
     /** A request to the metadata store; an error fails the step. */
-    static <T> CompletableFuture<T> ask(Consumer<Consumer<Outcome<T>>> request) {
+    static <T> CompletableFuture<T> storeRequest(Consumer<Consumer<Outcome<T>>> request) {
         CompletableFuture<T> step = new CompletableFuture<>();
         request.accept(outcome -> {
             if (outcome.isDone()) {
@@ -44,7 +44,7 @@ final class Steps {
     }
 
     /** A blocking call on a background thread. */
-    static <T> CompletableFuture<T> block(Background background, Loop home, Callable<T> work) {
-        return call(done -> background.run(work, home, done));
+    static <T> CompletableFuture<T> inBackground(Background background, Loop controllerLoop, Callable<T> work) {
+        return call(done -> background.run(work, controllerLoop, done));
     }
 }

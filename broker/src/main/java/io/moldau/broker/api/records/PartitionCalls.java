@@ -1,4 +1,4 @@
-package io.moldau.broker.api;
+package io.moldau.broker.api.records;
 
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partition;
@@ -61,23 +61,23 @@ final class PartitionCalls<I, O> {
     void runOneByOne(Partitions partitions, Request request, List<Call<I>> calls, Consumer<List<O>> done) {
         Gather<O> gather = new Gather<>(request.loop(), calls.size(), done);
         for (PartitionShard shard : partitions.shards()) {
-            Queue<Integer> places = new ArrayDeque<>();
+            Queue<Integer> indexes = new ArrayDeque<>();
             for (int i = 0; i < calls.size(); i++) {
                 if (partitions.shardOf(calls.get(i).partition()) == shard) {
-                    places.add(i);
+                    indexes.add(i);
                 }
             }
-            runNext(request, shard, places, calls, gather);
+            runNext(request, shard, indexes, calls, gather);
         }
     }
 
     private void runNext(
-            Request request, PartitionShard shard, Queue<Integer> places, List<Call<I>> calls, Gather<O> gather) {
-        Integer place = places.poll();
-        if (place != null) {
+            Request request, PartitionShard shard, Queue<Integer> indexes, List<Call<I>> calls, Gather<O> gather) {
+        Integer index = indexes.poll();
+        if (index != null) {
             shard.loop().execute(() -> {
-                gather.put(place, answer(request, shard, calls.get(place)));
-                runNext(request, shard, places, calls, gather);
+                gather.put(index, answer(request, shard, calls.get(index)));
+                runNext(request, shard, indexes, calls, gather);
             });
         }
     }

@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the partition and the coordinator of a transactional id, and the cluster's transaction version. The coordinator
  * is the leader of that partition; early versions of Moldau lead it without coordinating. A broker lists its features
- * in its registration. Controllers do not forward them, so each broker watches all registrations. Written on the home
- * loop; any thread may ask.
+ * in its registration. Controllers do not forward them, so each broker watches all registrations. Written on the
+ * controller loop; any thread may ask.
  */
-public final class TransactionPlacement {
+public final class TransactionCoordinatorLookup {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransactionPlacement.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinatorLookup.class);
 
     private final MetadataStore store;
     private final Supplier<MetadataImage> image;
 
-    /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. Home loop. */
+    /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. Controller loop. */
     private final Set<Integer> watched = new HashSet<>();
 
     private long sessionId;
@@ -51,12 +51,12 @@ public final class TransactionPlacement {
     private record BrokerFeatures(long brokerEpoch, boolean coordinates, int transactionVersion) {}
 
     /** @param image the cluster as it is known now; any thread */
-    public TransactionPlacement(MetadataStore store, Supplier<MetadataImage> image) {
+    public TransactionCoordinatorLookup(MetadataStore store, Supplier<MetadataImage> image) {
         this.store = store;
         this.image = image;
     }
 
-    /** Watches the registrations of the live brokers; on the home loop. */
+    /** Watches the registrations of the live brokers; on the controller loop. */
     public void onImage(MetadataImage next) {
         if (store.sessionId() != sessionId) {
             sessionId = store.sessionId();

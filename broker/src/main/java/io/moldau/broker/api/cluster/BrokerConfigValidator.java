@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  * @param defaults the settings of all brokers
  * @param broker the configuration in force on this broker
  */
-record BrokerSubject(ConfigEntity entity, Map<String, String> defaults, BrokerConfig broker) implements ConfigSubject {
+record BrokerConfigValidator(ConfigEntity entity, Map<String, String> defaults, BrokerConfig broker)
+        implements ConfigValidator {
 
     private boolean isForAll() {
         return entity.equals(ConfigEntity.defaultBroker());
@@ -42,19 +43,19 @@ record BrokerSubject(ConfigEntity entity, Map<String, String> defaults, BrokerCo
 
     @Override
     public Settings inForce(Map<String, String> overrides) {
-        return under(overrides, ignored -> {}).settings();
+        return withOverrides(overrides, ignored -> {}).settings();
     }
 
     @Override
     public List<String> contradictions(Map<String, String> overrides) {
         List<String> found = new ArrayList<>();
-        under(overrides, found::add).contradiction().ifPresent(found::add);
+        withOverrides(overrides, found::add).contradiction().ifPresent(found::add);
         return found;
     }
 
-    BrokerConfig under(Map<String, String> overrides, Consumer<String> ignored) {
+    BrokerConfig withOverrides(Map<String, String> overrides, Consumer<String> ignored) {
         BrokerOverrides set =
                 isForAll() ? new BrokerOverrides(Map.of(), overrides) : new BrokerOverrides(overrides, defaults);
-        return broker.under(set, ignored);
+        return broker.withOverrides(set, ignored);
     }
 }

@@ -18,7 +18,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to connect to a host: resolves its name, then tries its addresses in turn. On the connection's loop. */
-final class Dial {
+final class ConnectAttempt {
 
     private final String host;
     private final int port;
@@ -28,7 +28,7 @@ final class Dial {
     private final ConnectionOptions options;
     private final ConnectionHandler handler;
 
-    Dial(
+    ConnectAttempt(
             String host,
             int port,
             int timeoutMs,

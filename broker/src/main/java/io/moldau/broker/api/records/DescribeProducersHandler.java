@@ -1,7 +1,8 @@
-package io.moldau.broker.api;
+package io.moldau.broker.api.records;
 
 import io.moldau.broker.acl.Permission;
-import io.moldau.broker.api.PartitionCalls.Call;
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
