@@ -13,13 +13,10 @@ import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.ClusterMetadata;
 import io.moldau.protocol.transport.client.CoordinatorClient;
-import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
-import io.moldau.protocol.transport.client.RpcFailure.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +50,6 @@ final class RequestRouter {
     /** The minimum time for an attempt, even if it begins at the deadline. */
     private static final long MIN_BROKER_WAIT_MS = 1_000;
 
-    /** After this time without a response, the router sends the request to a second broker as well. */
-    private static final int SECOND_REQUEST_MS = 1_000;
-
     /** Later versions look up many coordinators at once, in other fields. */
     private static final int LAST_FIND_OF_ONE = 3;
 
@@ -81,46 +75,16 @@ final class RequestRouter {
         client.onMetadata(this::resumeWaiting);
     }
 
-    /** Sends a request to any broker. */
+    /** Sends a request to any broker; at most once if it changes something. */
     <R extends ApiMessage> CompletableFuture<R> sendToAny(ApiMessage request, Class<R> type) {
         return sendToAny(request, request.apiKey().highestVersion(), type);
     }
 
     /** Sends a request to any broker, in {@code maxVersion} at most. */
     <R extends ApiMessage> CompletableFuture<R> sendToAny(ApiMessage request, int maxVersion, Class<R> type) {
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        loop.execute(() -> {
-            sendToAny(request, maxVersion, type, addressCount, answer);
-            loop.schedule(SECOND_REQUEST_MS, () -> {
-                if (!answer.isDone()) {
-                    CompletableFuture<R> second = new CompletableFuture<>();
-                    CompletableFuture<?> unused = second.thenAccept(answer::complete);
-                    sendToAny(request, maxVersion, type, 1, second);
-                }
-            });
-        });
-        return answer;
-    }
-
-    private <R extends ApiMessage> void sendToAny(
-            ApiMessage request, int maxVersion, Class<R> type, int attempts, CompletableFuture<R> answer) {
-        Call<R> call = Call.of(request, type, timeoutMs, new RpcCallback<>() {
-            @Override
-            public void onResponse(R response, int version) {
-                answer.complete(response);
-            }
-
-            @Override
-            public void onFailure(RpcFailure failure) {
-                // The next attempt goes to another address than the one that has just failed.
-                if (failure.kind() == Kind.DISCONNECTED && attempts > 1) {
-                    sendToAny(request, maxVersion, type, attempts - 1, answer);
-                } else {
-                    answer.completeExceptionally(exception(failure));
-                }
-            }
-        });
-        client.sendToAny(call.withVersions(request.apiKey().lowestVersion(), maxVersion));
+        AnyBrokerRequest<R> any = new AnyBrokerRequest<>(this, client, request, maxVersion, type);
+        loop.execute(() -> any.send(addressCount));
+        return any.answer();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.moldau.protocol.message.FetchResponse.PartitionData;
@@ -20,6 +21,7 @@ import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -216,5 +218,31 @@ class RequestRouterTest {
         scheduler.advanceUntil(batches::isDone, 0);
 
         assertThat(batches.join()).isEqualTo(Map.of(readable, new ReplicaBatches(5, List.of())));
+    }
+
+    @Test
+    void aChangeIsSentOnceToABrokerThatResponds() {
+        FakeBroker hanging = new FakeBroker(transport).on(ApiKey.API_VERSIONS, (request, header) -> null);
+        List<ApiMessage> changes = new ArrayList<>();
+        brokers.values()
+                .forEach(broker -> broker.on(ApiKey.INCREMENTAL_ALTER_CONFIGS, (request, header) -> {
+                    changes.add(request);
+                    return null;
+                }));
+        for (int seed : new Random(1).ints(10).toArray()) {
+            changes.clear();
+            connect(seed, hanging, broker(1), broker(2));
+            var changed = configs.alter(ConfigResource.topic("orders"), Map.of("retention.ms", "5"), Set.of());
+            scheduler.advance(3_000);
+            assertThat(changes).as("while the broker is slow").hasSize(1);
+
+            brokers.values().stream()
+                    .flatMap(broker -> broker.received(ApiKey.INCREMENTAL_ALTER_CONFIGS).stream())
+                    .map(FakeBroker.Received::connection)
+                    .forEach(connection -> connection.loop().execute(connection::close));
+            scheduler.advance(3_000);
+            assertThat(changes).as("after a disconnect").hasSize(1);
+            assertThat(changed).isCompletedExceptionally();
+        }
     }
 }
