@@ -41,6 +41,7 @@ final class Authenticator implements RequestHandler {
             ListenerSecurity security,
             ConnectionOptions options,
             UnauthenticatedConnections unauthenticated,
+            ConnectionLogLimit logLimit,
             ListenerMetrics metrics,
             RequestHandler handler,
             Clock clock) {}
@@ -62,6 +63,7 @@ final class Authenticator implements RequestHandler {
     /** @param resume makes the connection check {@link #acceptsFrame} again */
     void onOpen(Connection opened, Runnable resume) {
         connection = opened;
+        LOG.debug("{} connected to {}", peer, listener.metrics().listener());
         ListenerSecurity security = listener.security();
         if (security.protocol() == SecurityProtocol.PLAINTEXT) {
             onAuthenticated(Identity.ANONYMOUS);
@@ -107,6 +109,9 @@ final class Authenticator implements RequestHandler {
 
     private void onRefused(AuthenticationException refusal) {
         count(identity == null ? ConnectionMetric.AUTHENTICATION_FAILED : ConnectionMetric.REAUTHENTICATION_FAILED);
+        if (!admitLogLine()) {
+            return;
+        }
         Throwable cause = refusal.getCause();
         LOG.info(
                 "failed authentication of {} on {}: {}{}",
@@ -196,7 +201,7 @@ final class Authenticator implements RequestHandler {
             LOG.debug("{} disconnected", peer);
         } else if (cause instanceof AuthenticationException refusal) {
             onRefused(refusal);
-        } else {
+        } else if (admitLogLine()) {
             LOG.info(
                     "lost the connection of {}: {}",
                     peer,
@@ -215,9 +220,22 @@ final class Authenticator implements RequestHandler {
 
     private void close(String reason) {
         if (connection != null) {
-            LOG.info("closing the connection of {}: {}", peer, reason);
+            logClosing(reason);
             connection.close();
         }
+    }
+
+    /** Logs why the broker closes the connection. */
+    void logClosing(String reason) {
+        if (admitLogLine()) {
+            LOG.info("closing the connection of {}: {}", peer, reason);
+        }
+    }
+
+    /** A flood must not hide the lines about known users. */
+    private boolean admitLogLine() {
+        return !identity().principal().equals(Principal.ANONYMOUS)
+                || listener.logLimit().admitLine();
     }
 
     private void count(ConnectionMetric metric) {

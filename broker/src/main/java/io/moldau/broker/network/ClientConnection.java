@@ -18,8 +18,6 @@ import java.util.Deque;
 import java.util.function.Consumer;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One client's connection: passes its requests on in their {@link RequestOrder order} and sends the responses in the
@@ -28,14 +26,12 @@ import org.slf4j.LoggerFactory;
  * <p>Reading pauses while a quota is exceeded, while a request waits for its turn, while {@link #MAX_UNANSWERED}
  * requests lack a response that the kernel has taken, and while the client does not read its responses. The connection
  * ends after {@code maxIdleMs} without a complete request or a completely sent response, so neither a trickled frame
- * nor an unread response keeps it open.
+ * nor an unread response keeps it open. A quota's delay is not idle time: requests may wait unread.
  */
 final class ClientConnection implements ConnectionHandler {
 
     /** Enough to keep a client busy over any distance; each costs little beside its frame, which the budget counts. */
     static final int MAX_UNANSWERED = 128;
-
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     private final Loop loop;
     private final InetSocketAddress peer;
@@ -80,11 +76,11 @@ final class ClientConnection implements ConnectionHandler {
         this.loop = loop;
         this.peer = peer;
         this.authenticator = new Authenticator(listener, peer);
-        this.throttle = new ConnectionThrottle(quotas, loop, listener.metrics().listener(), this::resume);
+        this.throttle = new ConnectionThrottle(quotas, loop, listener.metrics().listener(), this::onUnmuted);
         this.unanswered = new RequestOrder(authenticator, throttle);
         this.clock = listener.clock();
         this.held = new HoldTime(clock);
-        this.idle = new IdleTimeout(loop, clock, maxIdleMs, this::closeNow);
+        this.idle = new IdleTimeout(loop, clock, maxIdleMs, throttle::isMuted, this::closeNow);
         this.metrics = listener.metrics();
         this.onEnd = onEnd;
     }
@@ -125,7 +121,6 @@ final class ClientConnection implements ConnectionHandler {
     @Override
     public void onOpen(Connection opened) {
         connection = opened;
-        LOG.debug("{} connected to {}", peer, metrics.listener());
         idle.start();
         authenticator.onOpen(opened, this::updateReading);
         if (shuttingDown) {
@@ -227,6 +222,11 @@ final class ClientConnection implements ConnectionHandler {
         }
     }
 
+    private void onUnmuted() {
+        idle.restart();
+        resume();
+    }
+
     private void closeIfAnswered() {
         if (shuttingDown && unanswered.size() == 0) {
             drain();
@@ -259,7 +259,7 @@ final class ClientConnection implements ConnectionHandler {
     /** Closes the connection once earlier responses are sent; nothing more is read or answered. */
     private void close(String reason) {
         if (!draining) {
-            LOG.info("closing the connection of {}: {}", peer, reason);
+            authenticator.logClosing(reason);
             drain();
         }
     }
@@ -313,7 +313,7 @@ final class ClientConnection implements ConnectionHandler {
     void checkMemory() {
         boolean holds = connection != null && (connection.isReceiving() || unanswered.isHoldingLarge());
         if (held.isTooLong(holds)) {
-            LOG.info("closing the connection of {}: its request holds memory that other connections need", peer);
+            authenticator.logClosing("its request holds memory that other connections need");
             closeNow();
         }
     }

@@ -206,6 +206,7 @@ public final class SocketServer {
                         security,
                         options,
                         new UnauthenticatedConnections(clock, shareBytes, maxFrameBytes),
+                        new ConnectionLogLimit(clock, listener),
                         each,
                         handler,
                         clock))
@@ -232,12 +233,12 @@ public final class SocketServer {
             return null;
         }
         if (!limits.admit(peer.getAddress(), listener)) {
-            LOG.info("refusing a connection of {}: too many connections are open", peer);
+            logRefusal(shared, peer, "too many connections are open");
             return null;
         }
         if (!shared.unauthenticated().makeRoom(peer.getAddress())) {
             limits.release(peer.getAddress(), listener);
-            LOG.info("refusing a connection of {}: too many connections wait for their authentication", peer);
+            logRefusal(shared, peer, "too many connections wait for their authentication");
             return null;
         }
         long number = accepted.incrementAndGet();
@@ -247,6 +248,12 @@ public final class SocketServer {
         connections.put(number, connection);
         shutDownIfClosing(connection);
         return connection;
+    }
+
+    private static void logRefusal(Authenticator.Listener shared, InetSocketAddress peer, String reason) {
+        if (shared.logLimit().admitLine()) {
+            LOG.info("refusing a connection of {}: {}", peer, reason);
+        }
     }
 
     private void ended(long number, ClientConnection connection) {

@@ -240,4 +240,19 @@ class ThrottlingTest {
                 .begin(Principal.ANONYMOUS, new RequestHeader(ApiKey.FETCH, (short) FETCH_BY_NAME, 0, null), 0);
         assertThat(request.mayBeExempt()).isFalse();
     }
+
+    @Test
+    void theIdleTimeCountsFromTheEndOfTheDelay() {
+        long maxIdleMs = BrokerConfig.of(Map.of()).network().maxIdleMs();
+        served.withQuota(QuotaType.PRODUCE, 4);
+        Answer<ProduceResponse> first = produce();
+        respond(0);
+        long delayMs = first.response().throttleTimeMs();
+        assertThat(delayMs).isGreaterThan(maxIdleMs);
+
+        scheduler.advance(delayMs + maxIdleMs - 1);
+        assertThat(served.server().connectionCount()).isOne();
+        scheduler.advance(1);
+        assertThat(served.server().connectionCount()).isZero();
+    }
 }

@@ -3,6 +3,10 @@ package io.moldau.broker.network;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiKey;
@@ -58,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A SASL listener in virtual time, with clients that follow the protocol and with others. */
 class AuthenticatorTest {
@@ -313,6 +318,29 @@ class AuthenticatorTest {
                 .matches(RpcFailure::isAuthenticationFailure)
                 .asString()
                 .endsWith("no such user");
+    }
+
+    @Test
+    void aFloodLogsFewLinesAndCountsTheRest() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Authenticator.class.getPackageName());
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            for (int i = 0; i < 15; i++) {
+                new Peer().send(METADATA, 1);
+                new Peer().login("mallory");
+            }
+            assertThat(log.list).hasSize(10);
+
+            scheduler.advance(1_000);
+            new Peer().send(METADATA, 1);
+            assertThat(log.list).hasSize(12).element(10).asString().contains("omitted 20 lines");
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
     }
 
     private long count(ConnectionMetric metric) {
