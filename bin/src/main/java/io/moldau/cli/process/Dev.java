@@ -7,6 +7,7 @@ import io.moldau.cli.process.BrokerLauncher.RunningBroker;
 import io.moldau.config.BrokerConfig;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,12 @@ public final class Dev implements Callable<Integer> {
         if (brokers < 1 || brokers > MAX_BROKERS) {
             throw new Failure("--brokers " + brokers + ": from 1 to " + MAX_BROKERS + " fit into one process");
         }
-        security = secure ? new DevSecurity(Path.of(data, "security")) : null;
+        Path securityFiles = Path.of(data, "security");
+        if (!secure && Files.exists(securityFiles)) {
+            throw new Failure("the data in " + data + " belongs to a secured cluster: add --secure, or delete "
+                    + securityFiles + " to open it to every client");
+        }
+        security = secure ? new DevSecurity(securityFiles) : null;
         new BrokerRun(console, launcher, LogSetup.Audience.DEV)
                 .run(config(0, ""), this::startAll, (all, startUp) -> announce(all, startUp));
         return 0;

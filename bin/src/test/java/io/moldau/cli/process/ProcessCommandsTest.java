@@ -206,4 +206,14 @@ class ProcessCommandsTest {
         assertThat(PidFile.in(directory.resolve("logs"))).isEmpty();
         assertThat(PidFile.in(directory.resolve("nowhere"))).isEmpty();
     }
+
+    @Test
+    void devDoesNotServeSecuredDataWithoutSecurity() throws IOException {
+        Files.createDirectory(directory.resolve("security"));
+
+        assertThat(console.run(c -> new Dev(c, launcher), "--data", directory.toString()))
+                .isEqualTo(1);
+        assertThat(started).isEmpty();
+        assertThat(console.err()).contains("add --secure");
+    }
 }
