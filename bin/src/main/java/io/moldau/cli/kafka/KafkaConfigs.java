@@ -10,6 +10,7 @@ import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
 import io.moldau.cli.Profiles;
+import io.moldau.cli.Untrusted;
 import io.moldau.config.ConfigSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -150,8 +151,8 @@ public final class KafkaConfigs extends KafkaCommand {
                 .filter(value -> all || value.source() == dynamic(resource))
                 .sorted(Comparator.comparing(ConfigValue::name))
                 .forEach(value -> console.out()
-                        .println("  " + value.name() + "=" + value.value() + " sensitive=" + value.sensitive()
-                                + " synonyms=" + synonyms(value)));
+                        .println("  " + Untrusted.visible(value.name() + "=" + value.value()) + " sensitive="
+                                + value.sensitive() + " synonyms=" + Untrusted.visible(synonyms(value))));
     }
 
     private static String synonyms(ConfigValue value) {
@@ -166,7 +167,9 @@ public final class KafkaConfigs extends KafkaCommand {
             for (String setting : add.split(BETWEEN_SETTINGS, -1)) {
                 int at = setting.indexOf('=');
                 if (at < 1) {
-                    throw new Failure("--add-config takes key=value,key=[value,value], not " + setting);
+                    // The text may be part of a password.
+                    throw new Failure(
+                            "--add-config takes key=value,key=[value,value]; a value with a comma needs the brackets");
                 }
                 String value = setting.substring(at + 1).strip();
                 boolean isList = value.startsWith("[") && value.endsWith("]");

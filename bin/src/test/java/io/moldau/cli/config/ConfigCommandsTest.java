@@ -7,6 +7,7 @@ import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.Console;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.cli.kafka.KafkaConfigs;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
@@ -126,6 +127,21 @@ class ConfigCommandsTest {
         assertThat(run(ConfigSet::new, "-t", "orders")).isEqualTo(1);
 
         assertThat(console.err()).contains("name a topic or a broker: --topic", "nothing to change");
+    }
+
+    @Test
+    void kafkaConfigsEscapesValues() {
+        admin.override("orders", "cleanup.policy", "\033[2J");
+
+        assertThat(run(KafkaConfigs::new, "--describe", "--topic", "orders")).isZero();
+        assertThat(console.out()).contains("\\x1b[2J").doesNotContain("\033");
+    }
+
+    @Test
+    void kafkaConfigsDoesNotQuoteAMalformedSetting() {
+        assertThat(run(KafkaConfigs::new, "--alter", "--broker", "1", "--add-config", "ssl.key.password=a,s3cret"))
+                .isOne();
+        assertThat(console.err()).contains("--add-config takes").doesNotContain("s3cret");
     }
 
     private int run(BiFunction<Console, AdminFactory, Callable<Integer>> command, String... arguments) {
