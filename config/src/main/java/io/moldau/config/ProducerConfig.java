@@ -68,7 +68,7 @@ public record ProducerConfig(
                 codec,
                 settings.compressionLevel(codec),
                 settings.getInt("batch.size"),
-                settings.getLong("linger.ms"),
+                lingerMs(settings),
                 settings.getLong("buffer.memory"),
                 settings.getLong("max.block.ms"),
                 settings.getInt("max.request.size"),
@@ -121,10 +121,15 @@ public record ProducerConfig(
         }
     }
 
+    /** No delivery timeout is longer than this limit, which keeps sums of times from overflowing. */
+    private static long lingerMs(Settings settings) {
+        return Math.min(settings.getLong("linger.ms"), Integer.MAX_VALUE);
+    }
+
     /** At least linger.ms plus request.timeout.ms: a lower default is raised, a lower explicit value is a problem. */
     private static int deliveryTimeoutMs(Settings settings, ConfigValidation validation) {
         int timeoutMs = settings.getInt("delivery.timeout.ms");
-        long leastMs = settings.getLong("linger.ms") + settings.getInt("request.timeout.ms");
+        long leastMs = lingerMs(settings) + settings.getInt("request.timeout.ms");
         if (timeoutMs >= leastMs) {
             return timeoutMs;
         }

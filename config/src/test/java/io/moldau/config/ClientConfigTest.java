@@ -128,6 +128,14 @@ class ClientConfigTest {
         }
     }
 
+    @Test
+    void aHugeLingerDoesNotOverflow() {
+        ProducerConfig config = producer("linger.ms", Long.toString(Long.MAX_VALUE));
+
+        assertThat(config.deliveryTimeoutMs()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(config.lingerMs()).isEqualTo(Integer.MAX_VALUE);
+    }
+
     private static ProducerConfig producer(String... keysAndValues) {
         Map<String, String> properties = new HashMap<>(Map.of("bootstrap.servers", "localhost:9092"));
         for (int i = 0; i < keysAndValues.length; i += 2) {

@@ -2,6 +2,7 @@ package io.moldau.producer;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Bounds the bytes of all records that have not completed ({@code buffer.memory}). When the budget is used up, threads
@@ -16,6 +17,7 @@ final class MemoryBudget {
 
     private final int totalUnits;
     private final Semaphore free;
+    private final AtomicInteger contenders = new AtomicInteger();
 
     MemoryBudget(long bytes) {
         this.totalUnits = (int) Math.min(Integer.MAX_VALUE, bytes / UNIT_BYTES);
@@ -32,14 +34,27 @@ final class MemoryBudget {
         return units <= totalUnits;
     }
 
+    /** Takes units from the budget if they are free and no thread waits for memory; returns whether it did. */
+    boolean tryAcquire(int units) throws InterruptedException {
+        // Without a timeout, the semaphore would ignore its queue.
+        return free.tryAcquire(units, 0, TimeUnit.MILLISECONDS);
+    }
+
     /**
      * Takes units from the budget, and waits until other records return theirs if necessary.
      *
      * @param maxWaitMs 0 to not wait
+     * @param onContended runs before the wait, when {@link #isContended} is already true
      * @return whether the units were taken
      */
-    boolean acquire(int units, long maxWaitMs) throws InterruptedException {
-        return free.tryAcquire(units, maxWaitMs, TimeUnit.MILLISECONDS);
+    boolean acquire(int units, long maxWaitMs, Runnable onContended) throws InterruptedException {
+        contenders.incrementAndGet();
+        try {
+            onContended.run();
+            return free.tryAcquire(units, maxWaitMs, TimeUnit.MILLISECONDS);
+        } finally {
+            contenders.decrementAndGet();
+        }
     }
 
     /** Returns what {@link #acquire} took. */
@@ -49,7 +64,7 @@ final class MemoryBudget {
 
     /** Whether a thread waits for memory: a reason to send batches that are not full. */
     boolean isContended() {
-        return free.hasQueuedThreads();
+        return contenders.get() > 0;
     }
 
     /** How many threads wait for memory. */

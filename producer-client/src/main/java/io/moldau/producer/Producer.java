@@ -301,13 +301,12 @@ public final class Producer<K, V> implements AutoCloseable {
             return closedException();
         }
         try {
-            if (budget.acquire(units, 0)) {
+            if (budget.tryAcquire(units)) {
                 return null;
             }
             long waitMs = loop.onLoop() ? 0 : config.maxBlockMs();
-            queue.wakeNow();
             long sinceNs = clock.nanos();
-            boolean acquired = budget.acquire(units, waitMs);
+            boolean acquired = budget.acquire(units, waitMs, queue::wakeNow);
             sender.metrics().recordBufferWait(sinceNs, !acquired);
             return acquired
                     ? null

@@ -12,10 +12,10 @@ class MemoryBudgetTest {
     @Test
     void acquireWaitsWhenTheBudgetIsUsedUp() throws Exception {
         MemoryBudget budget = new MemoryBudget(640);
-        assertThat(budget.acquire(9, 0)).isTrue();
-        assertThat(budget.acquire(2, 0)).isFalse();
+        assertThat(budget.tryAcquire(9)).isTrue();
+        assertThat(budget.tryAcquire(2)).isFalse();
         CompletableFuture<Boolean> waiter = CompletableFuture.supplyAsync(() -> acquire(budget, 6));
-        await().atMost(Duration.ofMinutes(4)).until(budget::isContended);
+        await().atMost(Duration.ofMinutes(4)).until(() -> budget.waitingThreads() == 1);
         assertThat(waiter).isNotDone();
         budget.release(9);
         assertThat(waiter.get()).isTrue();
@@ -26,10 +26,10 @@ class MemoryBudgetTest {
     @Test
     void aSmallRecordDoesNotOvertakeALargeOne() throws Exception {
         MemoryBudget budget = new MemoryBudget(640);
-        assertThat(budget.acquire(5, 0)).isTrue();
+        assertThat(budget.tryAcquire(5)).isTrue();
         CompletableFuture<Boolean> large = CompletableFuture.supplyAsync(() -> acquire(budget, 10));
-        await().atMost(Duration.ofMinutes(4)).until(budget::isContended);
-        assertThat(budget.acquire(1, 0)).isFalse();
+        await().atMost(Duration.ofMinutes(4)).until(() -> budget.waitingThreads() == 1);
+        assertThat(budget.tryAcquire(1)).isFalse();
         budget.release(5);
         assertThat(large.get()).isTrue();
     }
@@ -43,9 +43,19 @@ class MemoryBudgetTest {
                 .isTrue();
     }
 
+    @Test
+    void theSenderThatAWaitingThreadWakesSeesTheContention() throws Exception {
+        MemoryBudget budget = new MemoryBudget(640);
+        assertThat(budget.tryAcquire(10)).isTrue();
+        Runnable sender = () -> budget.release(budget.isContended() ? 10 : 0);
+
+        assertThat(budget.acquire(1, 0, sender)).isTrue();
+        assertThat(budget.isContended()).isFalse();
+    }
+
     private static boolean acquire(MemoryBudget budget, int units) {
         try {
-            return budget.acquire(units, 240_000);
+            return budget.acquire(units, 240_000, () -> {});
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
