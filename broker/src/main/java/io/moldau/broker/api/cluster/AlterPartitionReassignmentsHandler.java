@@ -56,7 +56,7 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
         controller.reassign(
                 targets,
                 answer -> respond.accept(answer.map(AlterPartitionReassignmentsHandler::response)
-                        .orElse(failed(ErrorCode.NOT_CONTROLLER))));
+                        .orElseGet(() -> failed(message, ErrorCode.NOT_CONTROLLER))));
     }
 
     private static AlterPartitionReassignmentsResponse response(Map<TopicPartition, Result<Boolean>> results) {
@@ -76,13 +76,25 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
 
     @Override
     public ApiMessage failure(AlterPartitionReassignmentsRequest message, ApiException error) {
-        return failed(error.error());
+        return failed(message, error.error());
     }
 
-    private static AlterPartitionReassignmentsResponse failed(ErrorCode error) {
+    /** Names each partition: Kafka's admin client reports the error only for those in the response. */
+    private static AlterPartitionReassignmentsResponse failed(
+            AlterPartitionReassignmentsRequest message, ErrorCode error) {
+        List<ReassignableTopicResponse> topics = new ArrayList<>();
+        for (ReassignableTopic topic : message.topics()) {
+            topics.add(new ReassignableTopicResponse(
+                    topic.name(),
+                    topic.partitions().stream()
+                            .map(partition ->
+                                    new ReassignablePartitionResponse(partition.partitionIndex(), error.code(), null))
+                            .toList()));
+        }
         return AlterPartitionReassignmentsResponse.builder()
                 .errorCode(error.code())
                 .errorMessage(error.message())
+                .responses(topics)
                 .build();
     }
 }

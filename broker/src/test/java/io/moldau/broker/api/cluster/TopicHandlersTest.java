@@ -8,6 +8,10 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;
+import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
+import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
+import io.moldau.protocol.message.AlterPartitionReassignmentsResponse;
 import io.moldau.protocol.message.CreatePartitionsRequest;
 import io.moldau.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
 import io.moldau.protocol.message.CreatePartitionsResponse;
@@ -352,6 +356,20 @@ class TopicHandlersTest {
                 .hasSize(2);
         assertThat(metadata(broker, 0, asking()).topics()).hasSize(2);
         assertThat(metadata(broker, 1, asking()).topics()).isEmpty();
+    }
+
+    @Test
+    void aRefusedReassignmentNamesItsPartitions() {
+        var request = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new ReassignableTopic("t", List.of(new ReassignablePartition(3, null)))))
+                .build();
+
+        var response = (AlterPartitionReassignmentsResponse) new AlterPartitionReassignmentsHandler(broker.controller)
+                .failure(request, new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+
+        assertThat(response.responses().get(0).partitions())
+                .map(partition -> partition.partitionIndex() + " " + error(partition.errorCode()))
+                .containsExactly("3 CLUSTER_AUTHORIZATION_FAILED");
     }
 
     @Test
