@@ -2,7 +2,7 @@
 # Runs a session of every non-Java client against a broker: each client creates topics, produces 20,000 records per codec
 # and consumes them, and the checksums must be equal. Then each client reads in groups; the brokers of the last group are
 # killed and stopped one by one. A browser follows a group in the web console, if there is a Chromium.
-#   run.sh                starts a Moldau broker with bin/moldau, and three more from port 29093 on
+#   run.sh                starts a Moldau broker with bin/moldau, three more from port 29093 on, and a secured one
 #   run.sh HOST:PORT      uses a running broker (for example Apache Kafka, to check the sessions) and kills none
 set -uo pipefail
 unset CDPATH
@@ -47,10 +47,11 @@ for session in kcat_session.py kafka_python_session.py kafkajs_session.js group_
   run "$session" "$bootstrap"
 done
 expected=19
-if [ -n "$broker" ]; then # Kafka has no HTTP port; the failover session starts and kills brokers of its own
+if [ -n "$broker" ]; then # Kafka has no HTTP port; the last two sessions start brokers of their own
   run console_session.js "$bootstrap" "http://localhost:$http"
   run failover_session.py "$((port + 1))"
-  expected=21
+  run secure_dev_session.sh "$((port + 5))" "$work/secure"
+  expected=22
 fi
 [ "$status" -eq 0 ] || [ ! -f "$work/broker.out" ] || tail -40 "$work/broker.out"
 passed=$(grep -c '^ok ' "$work/results")

@@ -94,6 +94,7 @@ public final class SecuredListeners {
                 .with("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer")
                 .with("super.users", "User:" + ADMIN + ";User:" + BROKER)
                 .with("delegation.token.secret.key", "secret-of-the-tokens")
+                .with("moldau.authentication.timeout.ms", Integer.toString(Limits.HANG_MS))
                 .with("group.initial.rebalance.delay.ms", "0");
     }
 
