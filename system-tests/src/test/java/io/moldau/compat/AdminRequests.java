@@ -150,6 +150,16 @@ final class AdminRequests {
         for (String topic : List.of("a", "b", "c", "d", "f", FILLED)) {
             add("describe " + topic, admin -> describe(admin, topic));
         }
+        add("describe topics by id", admin -> {
+            List<Uuid> ids = admin.describeTopics(List.of("a", "b")).allTopicNames().get().values().stream()
+                    .map(TopicDescription::topicId)
+                    .toList();
+            return admin.describeTopics(TopicCollection.ofTopicIds(ids)).allTopicIds().get().values().stream()
+                    .map(TopicDescription::name)
+                    .sorted()
+                    .toList()
+                    .toString();
+        });
         add("list topics", admin -> new TreeSet<>(admin.listTopics().names().get()).toString());
         add("describe the cluster", admin -> {
             var cluster = admin.describeCluster();

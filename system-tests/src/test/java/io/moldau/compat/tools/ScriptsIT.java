@@ -7,6 +7,7 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.SecuredListeners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,7 @@ class ScriptsIT {
 
     /** The tools for which Moldau has commands of the same names. */
     private static final List<String> OWN = List.of(
+            "kafka-acls",
             "kafka-broker-api-versions",
             "kafka-cluster",
             "kafka-configs",
@@ -42,6 +44,7 @@ class ScriptsIT {
             "kafka-console-producer",
             "kafka-consumer-groups",
             "kafka-consumer-perf-test",
+            "kafka-delegation-tokens",
             "kafka-delete-records",
             "kafka-dump-log",
             "kafka-get-offsets",
@@ -102,6 +105,37 @@ class ScriptsIT {
     @Tag("chaos")
     void threeBrokers(String version) throws Exception {
         compare(version, 3, "three-brokers", "broker-down");
+    }
+
+    @Test
+    @Tag("chaos")
+    void security() throws Exception {
+        compareSecured(OLD);
+    }
+
+    @Test
+    @Tag("chaos")
+    void securityWithTheNewestTools() throws Exception {
+        compareSecured(NEW);
+    }
+
+    private static void compareSecured(String version) throws IOException {
+        assertSame(
+                version,
+                KAFKA.directory(),
+                runSecured(BrokerKind.KAFKA, version, List.of()),
+                runSecured(BrokerKind.underTest(), version, List.of()),
+                version.equals(OLD) ? runSecured(BrokerKind.MOLDAU, version, OWN) : List.of());
+    }
+
+    private static List<Result> runSecured(BrokerKind kind, String version, List<String> replaced) throws IOException {
+        SecuredListeners listeners = new SecuredListeners("bob", "eve");
+        try (BrokerProcess broker = new BrokerProcess(kind, BrokerFixture.freshDirectory("Scripts-" + kind))) {
+            String address =
+                    listeners.address(listeners.configure(broker).start(), SecuredListeners.Listener.SASL_PLAINTEXT);
+            return run("security", version, new Target(broker, address, ""), replaced)
+                    .results();
+        }
     }
 
     /** Runs scripts on clusters of both kinds. Before the second script, the last broker is stopped. */

@@ -14,7 +14,10 @@ record ToolOutput(List<String> lines, int exitCode) {
     private record Rule(String pattern, String replacement) {}
 
     private static final List<Rule> RULES = List.of(
-            new Rule("127\\.0\\.0\\.1:\\d+", "ADDRESS"),
+            new Rule("(127\\.0\\.0\\.1|localhost):\\d+", "ADDRESS"),
+            new Rule("[A-Za-z0-9+/]{86}==", "HMAC"),
+            new Rule("^[\\w-]{22}(?= HMAC)|(?<=tokenId : )[\\w-]{22}$", "TOKEN"),
+            new Rule("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d", "TIME"),
             new Rule("\\bscripts-\\d\\b", "NAME"),
             new Rule("/\\S*/(data|tools-[0-9.]+)\\b", "DIRECTORY"),
             new Rule("(TopicId|Cluster ID): [\\w-]{22}", "$1: ID"),
@@ -48,7 +51,8 @@ record ToolOutput(List<String> lines, int exitCode) {
                     + "|socket\\.listen\\.backlog\\.size|zookeeper\\.(connect|session\\.timeout\\.ms))=.*";
 
     /** The tools that print in the order of a hash table. */
-    private static final Set<String> UNORDERED = Set.of("kafka-broker-api-versions", "kafka-delete-records");
+    private static final Set<String> UNORDERED =
+            Set.of("kafka-acls", "kafka-broker-api-versions", "kafka-delegation-tokens", "kafka-delete-records");
 
     /** Standard error, and the log, which these runs have on standard output. */
     private static final String NOT_FOR_SCRIPTS = "(2> |ERROR |Caused by: |org\\.apache\\.).*";

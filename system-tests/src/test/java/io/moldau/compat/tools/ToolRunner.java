@@ -21,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Exit;
 
 /**
@@ -35,6 +37,9 @@ final class ToolRunner {
     static final String PROMPT = "$ ";
     static final String ERROR = "2> ";
     static final String EXIT = "exit ";
+
+    /** The HMAC of a delegation token. In a step, the word HMAC stands for the last one that a tool has printed. */
+    private static final Pattern HMAC = Pattern.compile("[A-Za-z0-9+/]{86}==");
 
     private static final int RUNNING = -1;
     private static final int TERMINATED = 143;
@@ -69,10 +74,16 @@ final class ToolRunner {
             runner.replace(args[1], args[2].split(",", -1));
         }
         runner.intercept();
+        String hmac = "";
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             if (!line.isBlank() && !line.startsWith("#")) {
                 report.println(PROMPT + line);
-                int code = runner.run(Step.of(line));
+                int code = runner.run(Step.of(line.replace("HMAC", hmac)));
+                hmac = HMAC.matcher(runner.output.toString(StandardCharsets.UTF_8))
+                        .results()
+                        .map(MatchResult::group)
+                        .findFirst()
+                        .orElse(hmac);
                 report.write(runner.output.toByteArray());
                 report.println(EXIT + code);
                 report.flush();
