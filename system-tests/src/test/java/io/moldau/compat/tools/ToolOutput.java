@@ -1,8 +1,10 @@
 package io.moldau.compat.tools;
 
 import io.moldau.compat.tools.ToolRun.Result;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +17,8 @@ record ToolOutput(List<String> lines, int exitCode) {
 
     private static final List<Rule> RULES = List.of(
             new Rule("(127\\.0\\.0\\.1|localhost):\\d+", "ADDRESS"),
+            // kafka-acls: blanks mark the first and the last entry of a hash table
+            new Rule("^ ?(\\t\\(principal=.*\\)) ?$", "$1"),
             new Rule("[A-Za-z0-9+/]{86}==", "HMAC"),
             new Rule("^[\\w-]{22}(?= HMAC)|(?<=tokenId : )[\\w-]{22}$", "TOKEN"),
             new Rule("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d", "TIME"),
@@ -54,8 +58,11 @@ record ToolOutput(List<String> lines, int exitCode) {
     private static final Set<String> UNORDERED =
             Set.of("kafka-acls", "kafka-broker-api-versions", "kafka-delegation-tokens", "kafka-delete-records");
 
-    /** Standard error, and the log, which these runs have on standard output. */
-    private static final String NOT_FOR_SCRIPTS = "(2> |ERROR |Caused by: |org\\.apache\\.).*";
+    /** kafka-configs prints these lines, and the quotas in each, in the order of hash tables. */
+    private static final String QUOTAS = "Quota configs for ";
+
+    /** Standard error, and the log and stack traces, which these runs have on standard output. */
+    private static final String NOT_FOR_SCRIPTS = "(2> |ERROR |Caused by: |org\\.apache\\.|java\\.).*";
 
     static ToolOutput of(Result result) {
         Stream<String> lines = result.output().stream()
@@ -71,7 +78,8 @@ record ToolOutput(List<String> lines, int exitCode) {
         if (step.stopAt() != null) {
             lines = lines.distinct(); // the tool repeats its report until the stop reaches it
         }
-        boolean isUnordered = UNORDERED.contains(step.tool());
+        boolean isUnordered =
+                UNORDERED.contains(step.tool()) || result.output().stream().anyMatch(line -> line.startsWith(QUOTAS));
         return new ToolOutput((isUnordered ? lines.sorted() : lines).toList(), result.exitCode());
     }
 
@@ -89,6 +97,10 @@ record ToolOutput(List<String> lines, int exitCode) {
         String same = line;
         for (Rule rule : RULES) {
             same = same.replaceAll(rule.pattern(), rule.replacement());
+        }
+        if (same.startsWith(QUOTAS)) {
+            String[] parts = same.split("(?<= are )", 2);
+            return parts[0] + Arrays.stream(parts[1].split(", ", -1)).sorted().collect(Collectors.joining(", "));
         }
         return same;
     }
