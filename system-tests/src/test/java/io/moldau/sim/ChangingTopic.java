@@ -1,11 +1,11 @@
 package io.moldau.sim;
 
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.check.ReadRules;
+import io.moldau.sim.check.Restarts;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimWriter;
-import java.util.HashMap;
+import io.moldau.sim.runtime.SimClock;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -23,12 +23,12 @@ final class ChangingTopic implements ReadRules.Gaps {
     private final SimWriter writer;
     private final SimReader reader;
 
-    /** For each partition, the id of the topic that the reader read last. */
-    private final Map<TopicPartition, Uuid> lastTopics = new HashMap<>();
+    private final Restarts restarts;
 
     /** Creates the topic with these settings, and starts a writer and a reader. */
     ChangingTopic(World world, int replicas, Map<String, String> settings) {
         this.world = world;
+        this.restarts = new Restarts(() -> world.invariants().creations(TOPIC), new SimClock(world.timeline())::wallMs);
         world.operator().createTopic(TOPIC, Simulation.PARTITIONS, replicas, settings);
         this.writer =
                 world.writer(TOPIC, Simulation.PARTITIONS, SimWriter.Acks.ALL).unchecked();
@@ -37,7 +37,7 @@ final class ChangingTopic implements ReadRules.Gaps {
                         Simulation.PARTITIONS,
                         Map.of("auto.offset.reset", "earliest"),
                         this,
-                        (pass, record) -> noteFirstTopic(record.partition()))
+                        (pass, record) -> restarts.onRead(record.partition(), record.timestampMs()))
                 .restless();
     }
 
@@ -47,17 +47,12 @@ final class ChangingTopic implements ReadRules.Gaps {
      */
     @Override
     public boolean allow(TopicPartition partition, long expected, long offset) {
-        Uuid topic = world.invariants().topicId(partition.topic());
         if (offset > expected) {
             return offset <= world.invariants().highestStart(partition)
                     || world.invariants().isDeleted(partition.topic())
-                    || !topic.equals(lastTopics.get(partition));
+                    || restarts.mayReadEarlierTopic(partition);
         }
-        return !topic.equals(lastTopics.put(partition, topic));
-    }
-
-    private void noteFirstTopic(TopicPartition partition) {
-        lastTopics.putIfAbsent(partition, world.invariants().topicId(partition.topic()));
+        return restarts.tryRestart(partition);
     }
 
     /** Waits until the reader returns records that are written after this call. */

@@ -64,6 +64,8 @@ public final class Invariants {
     /** The present id of each topic; an earlier topic of the same name may have left logs behind. */
     private final Map<String, Uuid> topicIds = new HashMap<>();
 
+    private final Map<String, Integer> creations = new HashMap<>();
+
     /** Topics that are being deleted or are deleted: no rule holds for their logs. */
     private final Set<String> deleted = new HashSet<>();
 
@@ -140,9 +142,9 @@ public final class Invariants {
         return rules(partition).highestStart();
     }
 
-    /** The id of the latest topic of this name, or {@link Uuid#ZERO}. */
-    public Uuid topicId(String topic) {
-        return topicIds.getOrDefault(topic, Uuid.ZERO);
+    /** How often a topic of this name has been created. */
+    public int creations(String topic) {
+        return creations.getOrDefault(topic, 0);
     }
 
     private PartitionRules rules(TopicPartition partition) {
@@ -170,8 +172,8 @@ public final class Invariants {
 
         private void noteId(String topic, StoredNode stored) {
             Uuid id = TopicNode.decode(topic, stored.data()).id();
-            if (id != null) {
-                topicIds.put(topic, id);
+            if (id != null && !id.equals(topicIds.put(topic, id))) {
+                creations.merge(topic, 1, Integer::sum);
             }
         }
 
