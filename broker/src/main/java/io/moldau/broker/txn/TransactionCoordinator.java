@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Every method runs on the partition's loop and replies once, now or later, on that loop. The caller has made sure that
  * the transactional id is this partition's, and that the topics exist.
  *
- * <p>The coordinator confirms a change only when every in-sync replica has its record.
+ * <p>The coordinator confirms a change only when every in-sync replica has its record. A final answer without a
+ * change needs a record too: a broker unaware of its successor would otherwise fence a valid producer, or take
+ * the commit of an open transaction for a retry of the previous commit.
  */
 public final class TransactionCoordinator implements ActiveCoordinator {
 
@@ -88,7 +90,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
             withProducerId(
                     id, producerId -> TransactionMetadata.of(producerId, null, timeoutMs, clock.wallMs()), reply);
         } else if (!current.admits(expected)) {
-            reply.accept(InitProducerIdResult.failed(ErrorCode.PRODUCER_FENCED));
+            refuse(id, ErrorCode.PRODUCER_FENCED, reply);
         } else if (current.state().isPrepared()) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (current.state() == TransactionState.ONGOING) {
@@ -103,6 +105,10 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         } else {
             initialize(id, current.initialized(expected, timeoutMs, clock.wallMs()), reply);
         }
+    }
+
+    private void refuse(String id, ErrorCode refusal, Consumer<InitProducerIdResult> reply) {
+        transactions.confirm(id, refusal, error -> reply.accept(InitProducerIdResult.failed(error)));
     }
 
     private void withProducerId(
@@ -142,10 +148,10 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         TransactionMetadata current = transactions.find(id);
         ErrorCode refusal = check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
-            reply.accept(refusal);
+            transactions.confirm(id, refusal, reply);
         } else if (current.state() == TransactionState.ONGOING
                 && current.partitions().containsAll(partitions)) {
-            transactions.await(reply);
+            transactions.confirm(id, ErrorCode.NONE, reply);
         } else if (current.state() != TransactionState.ONGOING
                 && (transactions.isPending(id) || current.state().isPrepared())) {
             completion.awaitEnd(id, isComplete -> {
@@ -181,12 +187,15 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         TransactionMetadata current = transactions.find(id);
         ErrorCode refusal = check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
-            reply.accept(all(partitions, refusal));
+            transactions.confirm(id, refusal, error -> reply.accept(all(partitions, error)));
         } else if (current.state().isPrepared()) {
             reply.accept(all(partitions, ErrorCode.CONCURRENT_TRANSACTIONS));
+        } else if (current.partitions().containsAll(partitions)) {
+            // The next coordinator must know of a partition before anything is written there. This is the path of every
+            // transaction, so it appends no record.
+            transactions.await(error -> reply.accept(all(partitions, error)));
         } else {
-            // The next coordinator must know of a partition before anything is written there.
-            transactions.await(error -> {
+            transactions.confirm(id, ErrorCode.NONE, error -> {
                 Map<TopicPartition, ErrorCode> errors = all(partitions, ErrorCode.TRANSACTION_ABORTABLE);
                 errors.replaceAll(
                         (partition, absent) -> current.partitions().contains(partition) ? ErrorCode.NONE : absent);
@@ -207,16 +216,16 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         TransactionMetadata current = transactions.find(id);
         ErrorCode refusal = check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
-            reply.accept(refusal);
+            transactions.confirm(id, refusal, reply);
         } else if (transactions.isPending(id) || current.state().isPrepared()) {
             reply.accept(ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (current.state() == TransactionState.ONGOING) {
             completion.decide(id, current.prepared(commit, clock.wallMs()), reply);
         } else if (current.state() == (commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT)) {
             // The producer did not receive the first answer.
-            reply.accept(ErrorCode.NONE);
+            transactions.confirm(id, ErrorCode.NONE, reply);
         } else {
-            reply.accept(ErrorCode.INVALID_TXN_STATE);
+            transactions.confirm(id, ErrorCode.INVALID_TXN_STATE, reply);
         }
     }
 
@@ -232,7 +241,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         boolean isRepeated = current != null && current.hasEndedWithNextEpoch() && producer.equals(current.previous());
         ErrorCode refusal = isRepeated ? ErrorCode.NONE : check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
-            reply.accept(InitProducerIdResult.failed(refusal));
+            refuse(id, refusal, reply);
         } else if (transactions.isPending(id) || current.state().isPrepared()) {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (isRepeated
@@ -244,18 +253,18 @@ public final class TransactionCoordinator implements ActiveCoordinator {
             TransactionMetadata prepared = current.preparedWithNextEpoch(commit, clock.wallMs());
             completion.decide(id, prepared, error -> answerEnd(prepared, error, reply));
         } else {
-            reply.accept(InitProducerIdResult.failed(ErrorCode.INVALID_TXN_STATE));
+            refuse(id, ErrorCode.INVALID_TXN_STATE, reply);
         }
     }
 
-    private static void answerEnd(TransactionMetadata prepared, ErrorCode error, Consumer<InitProducerIdResult> reply) {
+    private static void answerEnd(TransactionMetadata decided, ErrorCode error, Consumer<InitProducerIdResult> reply) {
         if (error != ErrorCode.NONE) {
             reply.accept(InitProducerIdResult.failed(error));
-        } else if (prepared.isExhausted()) {
+        } else if (decided.isExhausted()) {
             // The markers need the old producer id. The producer asks again, and gets a new one when they are written.
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
         } else {
-            reply.accept(new InitProducerIdResult(ErrorCode.NONE, prepared.producer()));
+            reply.accept(new InitProducerIdResult(ErrorCode.NONE, decided.producer()));
         }
     }
 
@@ -264,7 +273,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         if (current.isExhausted()) {
             withProducerId(id, current::withProducerId, reply);
         } else {
-            reply.accept(new InitProducerIdResult(ErrorCode.NONE, current.producer()));
+            transactions.confirm(id, ErrorCode.NONE, error -> answerEnd(current, error, reply));
         }
     }
 

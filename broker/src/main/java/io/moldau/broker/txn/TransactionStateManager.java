@@ -65,11 +65,27 @@ final class TransactionStateManager {
         reserve(id);
         journal.append(List.of(new TransactionRecord(id, next)), error -> {
             release(id);
-            onReplicated.accept(
-                    error == ErrorCode.MESSAGE_TOO_LARGE || error == ErrorCode.RECORD_LIST_TOO_LARGE
-                            ? ErrorCode.UNKNOWN_SERVER_ERROR
-                            : error);
+            onReplicated.accept(forClient(error));
         });
+    }
+
+    /**
+     * Gives an answer that follows from {@link #find} without a transition, once this broker proves that it is still
+     * the coordinator. The proof is a record that repeats the id's metadata: a replaced leader cannot replicate it. The
+     * id does not become pending, so a fenced producer cannot hold up its successor.
+     *
+     * @param reply runs on the loop, once, now or later: with {@code answer}, or with an error as for {@link #append}
+     */
+    void confirm(String id, ErrorCode answer, Consumer<ErrorCode> reply) {
+        journal.append(
+                List.of(new TransactionRecord(id, find(id))),
+                error -> reply.accept(error == ErrorCode.NONE ? answer : forClient(error)));
+    }
+
+    private static ErrorCode forClient(ErrorCode error) {
+        return error == ErrorCode.MESSAGE_TOO_LARGE || error == ErrorCode.RECORD_LIST_TOO_LARGE
+                ? ErrorCode.UNKNOWN_SERVER_ERROR
+                : error;
     }
 
     /** Removes an id. One record per batch: ids may be so long that few of them fit. */

@@ -166,6 +166,47 @@ class TransactionCoordinatorTest {
         assertThat(scene.markers).extracting(Sent::kind).containsExactly("COMMIT [orders-0, orders-1]");
     }
 
+    /** The producer may have begun its next transaction at a successor that this coordinator does not know of. */
+    @Test
+    void aReplacedCoordinatorAcknowledgesNoCommit() {
+        scene.add(producer, ZERO);
+        scene.end(producer, true);
+        scene.writeMarkers();
+        scene.journal.hold();
+
+        List<ErrorCode> replies = new ArrayList<>();
+        scene.loop.call(() -> {
+            scene.coordinator.endTransaction(ID, producer, true, replies::add);
+            scene.coordinator.endWithNextEpoch(ID, producer, true, result -> replies.add(result.error()));
+            scene.journal.fail(ErrorCode.NOT_COORDINATOR);
+        });
+
+        assertThat(replies).containsExactly(ErrorCode.NOT_COORDINATOR, ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void aReplacedCoordinatorRefusesNoProducer() {
+        scene.journal.hold();
+
+        for (TransactionalProducer caller :
+                List.of(producer, epoch(producer, 1), new TransactionalProducer(1, (short) 0))) {
+            assertThat(scene.end(caller, true)).isNull();
+            assertThat(scene.endWithNextEpoch(caller, true)).isNull();
+            assertThat(scene.verify(caller, ZERO)).isNull();
+        }
+        assertThat(scene.add(epoch(producer, 1), ZERO)).isNull();
+        scene.journal.refuse(ErrorCode.NOT_COORDINATOR);
+        assertThat(scene.initProducerId(epoch(producer, 1)).error()).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void aReplacedCoordinatorAddsNoPartitionToAnEarlierTransaction() {
+        scene.add(producer, ZERO);
+        scene.journal.hold();
+
+        assertThat(scene.add(producer, ZERO)).isNull();
+    }
+
     @Test
     void aNewProducerFencesTheOneBefore() {
         TransactionalProducer next = scene.newProducer();
