@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.config.TopicConfig;
@@ -47,9 +48,11 @@ public final class Replicas {
      */
     private static final int UNCHECKED_EPOCH = -1;
 
-    private record Assigned(TopicPartition partition, Uuid topicId, ReplicaStatus replica, PartitionState state) {}
-
-    private record Removed(TopicPartition partition, int leaderEpoch, boolean delete) {}
+    /** @param disposal null if the log stays */
+    private record Removed(
+            TopicPartition partition,
+            int leaderEpoch,
+            @Nullable Disposal disposal) {}
 
     private final LogStore store;
     private final Partitions partitions;
@@ -152,11 +155,11 @@ public final class Replicas {
      * @param reply receives the response on this loop, when every replica has taken its role
      */
     public void applyLeaderAndIsr(LeaderAndIsrRequest request, Consumer<LeaderAndIsrResponse> reply) {
-        List<Assigned> assigned = new ArrayList<>();
+        List<AssignedReplica> assigned = new ArrayList<>();
         for (LeaderAndIsrTopicState topic : request.topicStates()) {
             for (LeaderAndIsrPartitionState state : topic.partitionStates()) {
                 PartitionState assignment = PartitionState.of(state);
-                assigned.add(new Assigned(
+                assigned.add(new AssignedReplica(
                         new TopicPartition(topic.topicName(), state.partitionIndex()),
                         topic.topicId(),
                         state.isNew() ? ReplicaStatus.NEW : assignment.statusOf(partitions.brokerId()),
@@ -170,7 +173,7 @@ public final class Replicas {
                 (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.leaderAndIsr(request, errors)));
     }
 
-    private void assign(Assigned assigned, Consumer<ErrorCode> done) {
+    private void assign(AssignedReplica assigned, Consumer<ErrorCode> done) {
         Log log = store.find(assigned.partition());
         if (log == null) {
             create(assigned, done);
@@ -179,7 +182,7 @@ public final class Replicas {
         }
     }
 
-    private void create(Assigned assigned, Consumer<ErrorCode> done) {
+    private void create(AssignedReplica assigned, Consumer<ErrorCode> done) {
         TopicPartition partition = assigned.partition();
         topicConfigs.accept(
                 partition.topic(),
@@ -201,11 +204,11 @@ public final class Replicas {
         }
     }
 
-    private void apply(Log log, Assigned assigned, Consumer<ErrorCode> done) {
+    private void apply(Log log, AssignedReplica assigned, Consumer<ErrorCode> done) {
         PartitionShard shard = partitions.shardOf(log.partition());
         shard.loop().execute(() -> {
             ErrorCode error = apply(shard, log, assigned);
-            if (error == ErrorCode.INCONSISTENT_TOPIC_ID && assigned.replica() == ReplicaStatus.NEW) {
+            if (error == ErrorCode.INCONSISTENT_TOPIC_ID && assigned.disposalOfOtherTopic() != null) {
                 replace(assigned, done);
             } else {
                 done.accept(error);
@@ -213,14 +216,10 @@ public final class Replicas {
         });
     }
 
-    /**
-     * Deletes the log of an earlier topic of the same name, which was deleted while this broker was down or had no
-     * assigned replica of it. Only for a new partition, which cannot lose records: the topic ids of others may differ
-     * by mistake (KAFKA-12835).
-     */
-    private void replace(Assigned assigned, Consumer<ErrorCode> done) {
-        LOG.info("{}: deletes the log of an earlier topic of this name", assigned.partition());
-        remove(new Removed(assigned.partition(), UNCHECKED_EPOCH, true), deleted -> {
+    /** Replaces the log of an earlier topic of the same name with an empty one. */
+    private void replace(AssignedReplica assigned, Consumer<ErrorCode> done) {
+        LOG.info("{}: replaces the log of an earlier topic of this name", assigned.partition());
+        remove(new Removed(assigned.partition(), UNCHECKED_EPOCH, assigned.disposalOfOtherTopic()), deleted -> {
             if (deleted == ErrorCode.NONE) {
                 create(assigned, done);
             } else {
@@ -229,7 +228,7 @@ public final class Replicas {
         });
     }
 
-    private static ErrorCode apply(PartitionShard shard, Log log, Assigned assigned) {
+    private static ErrorCode apply(PartitionShard shard, Log log, AssignedReplica assigned) {
         if (!log.dir().isOnline()) {
             return refuseOffline(shard.find(log.partition()), assigned.state());
         }
@@ -265,7 +264,7 @@ public final class Replicas {
                 removed.add(new Removed(
                         new TopicPartition(topic.topicName(), state.partitionIndex()),
                         state.leaderEpoch(),
-                        state.deletePartition()));
+                        state.deletePartition() ? Disposal.DELETE : null));
             }
         }
         Gather.each(
@@ -290,7 +289,7 @@ public final class Replicas {
                 TopicPartition partition = new TopicPartition(topic.topicName(), state.partitionIndex());
                 boolean othersLead = state.leader() >= 0 && state.leader() != brokerId;
                 if (othersLead && !state.replicas().contains(brokerId) && store.find(partition) != null) {
-                    strays.add(new Removed(partition, state.leaderEpoch(), true));
+                    strays.add(new Removed(partition, state.leaderEpoch(), Disposal.DELETE));
                 }
             }
         }
@@ -331,15 +330,16 @@ public final class Replicas {
                 done.accept(ErrorCode.FENCED_LEADER_EPOCH);
                 return;
             }
-            if (partition != null && removed.delete()) {
+            if (partition != null && removed.disposal() != null) {
                 shard.remove(partition);
             } else if (partition != null) {
                 partition.becomeUnassigned();
             }
             loop.execute(() -> {
-                if (removed.delete()) {
+                if (removed.disposal() != null) {
                     store.delete(
                             removed.partition(),
+                            removed.disposal(),
                             error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
                 } else {
                     done.accept(ErrorCode.NONE);

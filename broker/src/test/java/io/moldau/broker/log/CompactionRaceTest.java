@@ -3,6 +3,7 @@ package io.moldau.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.broker.log.store.Disposal;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +180,7 @@ class CompactionRaceTest {
         atAnyMoment(
                 story -> {
                     story.fixture.storeLoop.execute(
-                            () -> story.fixture.store().delete(LogFixture.PARTITION, error -> {}));
+                            () -> story.fixture.store().delete(LogFixture.PARTITION, Disposal.DELETE, error -> {}));
                     story.fixture.scheduler.runReady();
                     story.log = story.fixture.log();
                     story.append(3);

@@ -4,6 +4,7 @@ import static io.moldau.broker.log.LogFixture.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.broker.log.store.Disposal;
 import org.junit.jupiter.api.Test;
 
 /** A new log does not inherit the checkpoint entries of a deleted log with the same name. */
@@ -27,14 +28,14 @@ class DeletionTest {
     }
 
     private void delete() {
-        fixture.storeLoop.execute(() -> fixture.store().delete(PARTITION, error -> {}));
+        fixture.storeLoop.execute(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
     }
 
     @Test
     void notTheStartOffsetThatRetentionRaisesMeanwhile() {
         Log log = logWithCheckpoints();
         fixture.loop.execute(() -> log.advanceLogStartOffset(9));
-        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, error -> {}));
+        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
         fixture.scheduler.runReady();
         assertThat(fixture.log().logStartOffset()).isZero();
         assertThat(fixture.log().endOffset()).isZero();

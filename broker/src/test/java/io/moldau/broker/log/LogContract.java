@@ -8,6 +8,7 @@ import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.StoreReport;
 import io.moldau.protocol.api.ApiException;
@@ -345,7 +346,7 @@ abstract class LogContract {
         fixture.append(log, Batches.of(1, 1));
         LogSlice reading = fixture.onLoop(() -> log.read(0, 1000, 1, true));
         var errors = new ArrayList<Throwable>();
-        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, error -> {
+        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {
             if (error != null) {
                 errors.add(error);
             }
@@ -368,7 +369,7 @@ abstract class LogContract {
         for (int i = 0; i < 5; i++) {
             fixture.append(log, Batches.of(1, 1, 9, 0, i), 7);
         }
-        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, error -> {}));
+        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
         Log recreated = fixture.log();
         fixture.scheduler.advance(120_000);
         assertThat(fixture.failures).isEmpty();
@@ -380,7 +381,7 @@ abstract class LogContract {
     void aDeletedLogAnswersWithAnErrorAndNoDirectoryFails() {
         Log log = fixture.log();
         fixture.append(log, Batches.of(1, 1));
-        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, error -> {}));
+        fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
         fixture.scheduler.runReady();
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.onLoop(() -> log.read(0, 100, 1, true)));
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.run(() -> log.offsetForTimestamp(1)));

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -107,7 +108,7 @@ class OldFormatTest {
         put(FIRST, records(format), true);
         var fixture = new LogFixture(disk);
         fixture.open();
-        fixture.storeLoop.execute(() -> fixture.store().delete(PARTITION, error -> {}));
+        fixture.storeLoop.execute(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
         fixture.scheduler.advance(1_000);
         assertThat(disk.paths()).noneMatch(path -> path.startsWith(PARTITION.topic()));
         assertThat(fixture.log(PARTITION).endOffset()).isZero();

@@ -53,8 +53,18 @@ public final class PartitionDirectory {
 
     /** The name of a directory that is marked for deletion: unique, and never that of a partition in use. */
     public static String deletedName(TopicPartition partition, RandomGenerator random) {
-        String end = ".%016x%016x%s".formatted(random.nextLong(), random.nextLong(), DELETED_SUFFIX);
-        String start = nameOf(partition);
+        return uniqueName(partition, random, DELETED_SUFFIX);
+    }
+
+    /** The name of a directory that brokers neither serve nor delete: unique, and never that of a partition in use. */
+    public static String strayName(TopicPartition partition, RandomGenerator random) {
+        return uniqueName(partition, random, "-stray");
+    }
+
+    /** Shortens only the topic: Kafka does not start with a directory whose name has no partition number. */
+    private static String uniqueName(TopicPartition partition, RandomGenerator random, String suffix) {
+        String end = "-%s.%016x%016x%s".formatted(partition.partition(), random.nextLong(), random.nextLong(), suffix);
+        String start = partition.topic();
         return start.substring(0, Math.min(start.length(), MAX_NAME_LENGTH - end.length())) + end;
     }
 }

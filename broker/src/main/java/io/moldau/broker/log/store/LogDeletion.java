@@ -40,6 +40,7 @@ final class LogDeletion {
     private record Request(
             TopicPartition partition,
             LogDir dir,
+            Disposal disposal,
             String newName,
             long deleteDelayMs,
             Consumer<@Nullable Throwable> done) {}
@@ -47,13 +48,20 @@ final class LogDeletion {
     /**
      * Deletes the log of a partition.
      *
-     * @param deleteDelayMs how long its files stay under another name
+     * @param deleteDelayMs how long its files stay under another name, if they are to be deleted
      * @param done runs when a log of the same name may be created; receives the error, or null
      */
-    void delete(TopicPartition partition, LogDir dir, long deleteDelayMs, Consumer<@Nullable Throwable> done) {
+    void delete(
+            TopicPartition partition,
+            LogDir dir,
+            Disposal disposal,
+            long deleteDelayMs,
+            Consumer<@Nullable Throwable> done) {
         dir.forget(partition);
-        String newName = PartitionDirectory.deletedName(partition, services.random());
-        queue.add(new Request(partition, dir, newName, deleteDelayMs, done));
+        String newName = disposal == Disposal.DELETE
+                ? PartitionDirectory.deletedName(partition, services.random())
+                : PartitionDirectory.strayName(partition, services.random());
+        queue.add(new Request(partition, dir, disposal, newName, deleteDelayMs, done));
         startTask();
     }
 
@@ -75,7 +83,13 @@ final class LogDeletion {
                 dir.fail("deleting " + batch.get(0).partition(), e);
             }
             batch.forEach(request -> {
-                if (error == null) {
+                if (error == null && request.disposal() == Disposal.KEEP_AS_STRAY) {
+                    LOG.warn(
+                            "{} in {} is renamed to {}; delete it unless you need its records",
+                            request.partition(),
+                            dir,
+                            request.newName());
+                } else if (error == null) {
                     LOG.info(
                             "{} in {} is deleted, its files in {} ms",
                             request.partition(),

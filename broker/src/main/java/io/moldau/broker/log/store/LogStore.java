@@ -243,11 +243,11 @@ public final class LogStore {
     }
 
     /**
-     * Deletes the log of a partition now, and its files after {@code file.delete.delay.ms}.
+     * Deletes the log of a partition now; {@code disposal} says what becomes of its files.
      *
      * @param done runs when a log of the same name may be created; receives the error, or null
      */
-    public void delete(TopicPartition partition, Consumer<@Nullable Throwable> done) {
+    public void delete(TopicPartition partition, Disposal disposal, Consumer<@Nullable Throwable> done) {
         loop.assertOnLoop();
         queues.enqueue(partition, () -> {
             Log log = logs.get(partition);
@@ -270,14 +270,14 @@ public final class LogStore {
                 done.accept(error);
             };
             if (log == null) {
-                deletion.delete(partition, dir, 0, deleted);
+                deletion.delete(partition, dir, disposal, 0, deleted);
                 return;
             }
             placement.removed(dir);
             loopOf(log)
                     .execute(() -> log.abandon(() -> {
                         long delayMs = log.config().segments().deleteDelayMs();
-                        loop.execute(() -> deletion.delete(partition, dir, delayMs, deleted));
+                        loop.execute(() -> deletion.delete(partition, dir, disposal, delayMs, deleted));
                     }));
         });
     }

@@ -44,7 +44,7 @@ class PartitionDirectoryTest {
     void aDeletedNameFitsTheFileSystem() {
         var random = new SplittableRandom(1);
         String name = PartitionDirectory.deletedName(new TopicPartition("t".repeat(249), 123456), random);
-        assertThat(name).hasSize(255).endsWith("-delete");
+        assertThat(name).hasSize(255).contains("t-123456.").endsWith("-delete");
         assertThat(PartitionDirectory.isDeleted(name)).isTrue();
         assertThat(PartitionDirectory.deletedName(new TopicPartition("t", 1), random))
                 .matches("t-1\\.[0-9a-f]{32}-delete");
