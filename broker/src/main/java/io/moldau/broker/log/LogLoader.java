@@ -94,8 +94,11 @@ public final class LogLoader {
             markLostWrites(context);
         }
         if (epochsLost) {
-            rebuildEpochs(context, segments, epochs);
+            LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
+            epochs.clear();
         }
+        restoreOldestEpochs(context, segments, epochs, startOffset);
+
         long endOffset = segments.active().endOffset();
         epochs.truncateFromEnd(endOffset);
         epochs.truncateFromStart(startOffset);
@@ -301,14 +304,25 @@ public final class LogLoader {
         }
     }
 
-    private void rebuildEpochs(LogContext context, SegmentList segments, LeaderEpochs epochs) throws IOException {
-        LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
+    /**
+     * Reads the epochs of the batches before the first known epoch. The file of epochs follows a raised log start
+     * offset sooner than its checkpoint does, so a restart can bring back records that the file no longer covers.
+     */
+    private void restoreOldestEpochs(LogContext context, SegmentList segments, LeaderEpochs epochs, long startOffset)
+            throws IOException {
+        List<EpochStart> known = epochs.entries();
+        long knownFrom =
+                known.isEmpty() ? segments.active().endOffset() : known.get(0).startOffset();
+        if (knownFrom <= startOffset) {
+            return;
+        }
+
         epochs.clear();
         BatchCursor cursor = recovery.cursor();
         try {
-            for (Segment segment : segments.all()) {
+            for (Segment segment : segments.all().subList(0, segments.floor(knownFrom - 1) + 1)) {
                 segment.start(cursor, 0, segment.sizeInBytes());
-                while (cursor.next()) {
+                while (cursor.next() && cursor.batch().baseOffset() < knownFrom) {
                     epochs.assign(
                             cursor.batch().partitionLeaderEpoch(),
                             cursor.batch().baseOffset());
@@ -317,6 +331,7 @@ public final class LogLoader {
         } catch (CorruptSegmentException e) {
             LOG.warn("Some leader epochs of {} stay unknown: {}", context.partition(), e.getMessage());
         }
+        known.forEach(entry -> epochs.assign(entry.epoch(), entry.startOffset()));
     }
 
     private static @Nullable Uuid readTopicId(LogContext context) throws IOException {

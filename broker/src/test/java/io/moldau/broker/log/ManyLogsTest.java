@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * When a log forces its files: idle logs never do, as there may be thousands, and a flush covers everything it
@@ -141,6 +143,29 @@ class ManyLogsTest {
 
         assertThat(again.endOffset()).isEqualTo(2);
         assertThat(again.epochs().entries()).containsExactly(new EpochStart(EPOCH, 0));
+    }
+
+    /** The file of epochs follows a new log start offset at once, the checkpoint of that offset only later. */
+    @ParameterizedTest
+    @CsvSource({"1, boot-1", "3, boot-1", "4, boot-1", "3, boot-2", "4, boot-2"})
+    void recordsThatARestartMakesReadableAgainHaveTheirEpochs(long start, String bootId) {
+        fixture.open();
+        Log log = fixture.log();
+        fixture.append(log, Batches.of(2, 1), EPOCH);
+        fixture.append(log, Batches.of(2, 1), EPOCH + 1);
+        fixture.run(log::flush);
+        fixture.scheduler.advance(6_000);
+        fixture.run(() -> {
+            log.setHighWatermark(4);
+            log.advanceLogStartOffset(start);
+        });
+        fixture.scheduler.runReady();
+        disk.kill();
+
+        Log again = reopened(bootId);
+
+        assertThat(again.logStartOffset()).isZero();
+        assertThat(again.epochs().entries()).containsExactly(new EpochStart(EPOCH, 0), new EpochStart(EPOCH + 1, 2));
     }
 
     @Test
