@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** A machine with one broker: its disks, one for each log directory, its clock, and its broker process, if it runs. */
 public final class SimNode {
 
+    static final String MIN_ISR = "2";
+
     static final int PORT = 9092;
 
     private static final long HEAP_BYTES = 256L * 1024 * 1024;
@@ -41,7 +43,7 @@ public final class SimNode {
             Map.entry("auto.create.topics.enable", "true"),
             Map.entry("num.partitions", "2"),
             Map.entry("default.replication.factor", "3"),
-            Map.entry("min.insync.replicas", "2"),
+            Map.entry("min.insync.replicas", MIN_ISR),
             Map.entry("offsets.topic.num.partitions", Integer.toString(World.OFFSET_PARTITIONS)),
             Map.entry("offsets.topic.segment.bytes", "4096"),
             Map.entry("transaction.state.log.num.partitions", "1"),

@@ -197,7 +197,8 @@ final class Simulation {
 
     /**
      * Waits until every partition accepts writes while one broker may have an offline log directory, except for
-     * partitions that have no other complete replica.
+     * partitions that have no other complete replica, or too few other replicas while the operator cannot add one: its
+     * requests wait behind the deletion of a topic, which waits for that log directory.
      */
     private void awaitWritesWithout(SimNode broken) {
         SimWriter writer = writers.get(0);
@@ -206,7 +207,9 @@ final class Simulation {
             long before = writer.acknowledged(partition);
             await(
                     () -> writer.acknowledged(id.partition()) > before + 1
-                            || !world.lostWrites().hasComplete(id, broken.id()),
+                            || !world.lostWrites().hasComplete(id, broken.id())
+                            || (world.store().isDeletingFrom(broken.id())
+                                    && world.store().needsForMinIsr(id, broken.id())),
                     RECOVERY_LIMIT_MS,
                     id + " accepts writes without " + broken);
         }

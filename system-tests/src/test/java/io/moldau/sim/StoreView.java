@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.store.ConfigNode;
@@ -10,6 +11,7 @@ import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -55,13 +57,36 @@ final class StoreView {
         return inSync().keySet().stream().filter(this::isUnsettled).toList();
     }
 
+    /** Whether a topic that is marked for deletion has a replica on this broker. */
+    boolean isDeletingFrom(int broker) {
+        return inSync().keySet().stream()
+                .filter(id -> tree.read(StorePaths.DELETE_TOPICS + "/" + id.topic(), null)
+                        .isPresent())
+                .anyMatch(id -> replicas(id).contains(broker));
+    }
+
+    /** Whether a partition has fewer than {@code min.insync.replicas} assigned replicas on the other brokers. */
+    boolean needsForMinIsr(TopicPartition id, int broker) {
+        int minIsr = Integer.parseInt(settings(id.topic()).getOrDefault("min.insync.replicas", SimNode.MIN_ISR));
+        return replicas(id).stream().filter(replica -> replica != broker).count() < minIsr;
+    }
+
+    private List<Integer> replicas(TopicPartition id) {
+        return assignment(id).map(Assignment::replicas).orElse(List.of());
+    }
+
+    private Optional<Assignment> assignment(TopicPartition id) {
+        return tree.read(StorePaths.topic(id.topic()), null)
+                .map(node ->
+                        TopicNode.decode(id.topic(), node.data()).assignments().get(id.partition()));
+    }
+
     private boolean isUnsettled(TopicPartition id) {
         String topic = id.topic();
         LeaderAndIsr state = tree.read(StorePaths.partitionState(topic, id.partition()), null)
                 .map(node -> PartitionStateNode.decode(id, node))
                 .orElseThrow();
-        return tree.read(StorePaths.topic(topic), null)
-                .map(node -> TopicNode.decode(topic, node.data()).assignments().get(id.partition()))
+        return assignment(id)
                 .filter(assignment -> assignment.isSettled()
                         && state.leader() != LeaderAndIsr.NO_LEADER
                         && state.isr().containsAll(assignment.replicas()))
