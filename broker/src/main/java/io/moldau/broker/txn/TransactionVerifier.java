@@ -96,15 +96,23 @@ public final class TransactionVerifier {
         return failures.sum();
     }
 
-    /** A check that calls {@link #verify} for this transactional id and partition. */
-    public TransactionCheck check(String transactionalId, boolean addsPartitions, TopicPartition partition) {
+    /**
+     * A check that calls {@link #verify} for this transactional id and partition.
+     *
+     * @param knowsAbortable whether the producer knows TRANSACTION_ABORTABLE; an older one gets INVALID_TXN_STATE
+     */
+    public TransactionCheck check(
+            String transactionalId, boolean addsPartitions, boolean knowsAbortable, TopicPartition partition) {
         return new TransactionCheck() {
             @Override
             public void verify(long producerId, short producerEpoch, Consumer<ErrorCode> callback) {
                 TransactionVerifier.this.verify(
                         new Transaction(transactionalId, producerId, producerEpoch, addsPartitions),
                         partition,
-                        callback);
+                        error -> callback.accept(
+                                error == ErrorCode.TRANSACTION_ABORTABLE && !knowsAbortable
+                                        ? ErrorCode.INVALID_TXN_STATE
+                                        : error));
             }
 
             @Override
@@ -142,7 +150,8 @@ public final class TransactionVerifier {
     /** Maps the coordinator's error to one that producers understand. */
     private static ErrorCode forProducer(ErrorCode error, boolean addsPartitions) {
         return switch (error) {
-            case NONE, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING -> error;
+            case NONE, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING, INVALID_REQUEST, TRANSACTION_ABORTABLE ->
+                error;
             case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
             // The coordinator does not know of a new topic yet.
             case UNKNOWN_TOPIC_OR_PARTITION, OPERATION_NOT_ATTEMPTED -> ErrorCode.NOT_ENOUGH_REPLICAS;

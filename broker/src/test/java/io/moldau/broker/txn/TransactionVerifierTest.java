@@ -2,7 +2,6 @@ package io.moldau.broker.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.txn.TransactionVerifier.Transaction;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
@@ -57,10 +56,11 @@ class TransactionVerifierTest {
     }
 
     private void verify(String transactionalId, int epoch, boolean adds, TopicPartition partition) {
-        verifier.verify(
-                new Transaction(transactionalId, 7, (short) epoch, adds),
-                partition,
-                error -> answers.add(transactionalId + epoch + " " + partition + " " + error));
+        verifier.check(transactionalId, adds, adds, partition)
+                .verify(
+                        7,
+                        (short) epoch,
+                        error -> answers.add(transactionalId + epoch + " " + partition + " " + error));
     }
 
     /** Says the same of every partition. */

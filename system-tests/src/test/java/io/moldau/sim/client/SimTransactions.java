@@ -270,7 +270,11 @@ public final class SimTransactions {
             public void onResponse(R response, int version) {
                 switch (ErrorCode.of(errorOf.apply(response))) {
                     case NONE, DUPLICATE_SEQUENCE_NUMBER -> done.accept(response);
-                    case INVALID_TXN_STATE, INVALID_PRODUCER_EPOCH, PRODUCER_FENCED, INVALID_PRODUCER_ID_MAPPING ->
+                    case INVALID_TXN_STATE,
+                            TRANSACTION_ABORTABLE,
+                            INVALID_PRODUCER_EPOCH,
+                            PRODUCER_FENCED,
+                            INVALID_PRODUCER_ID_MAPPING ->
                         throw new AssertionError("transaction " + transaction + ": " + response);
                     default -> lookAgain();
                 }

@@ -31,6 +31,9 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     /** Older producers fail permanently on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
     private static final int KNOWS_LOADING_SINCE = 2;
 
+    /** From this version on, producers know TRANSACTION_ABORTABLE, after which they need not close (KIP-890). */
+    private static final int KNOWS_ABORTABLE_SINCE = 4;
+
     /** From this version on, the group's log becomes part of the transaction with its first offsets (KIP-890). */
     private static final int ADDS_PARTITIONS_SINCE = 5;
 
@@ -68,7 +71,8 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
             return;
         }
         PartitionShard shard = partitions.shardOf(log);
-        TransactionCheck check = transactions.check(message.transactionalId(), version >= ADDS_PARTITIONS_SINCE, log);
+        TransactionCheck check = transactions.check(
+                message.transactionalId(), version >= ADDS_PARTITIONS_SINCE, version >= KNOWS_ABORTABLE_SINCE, log);
         shard.loop().run(() -> {
             try {
                 shard.require(log)

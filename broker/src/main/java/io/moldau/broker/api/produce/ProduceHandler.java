@@ -31,6 +31,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     private static final short ALL = -1;
 
+    /** From this version on, producers know TRANSACTION_ABORTABLE, after which they need not close (KIP-890). */
+    private static final int KNOWS_ABORTABLE_SINCE = 11;
+
     /** From this version on, partitions become part of a transaction with its first batch (KIP-890). */
     private static final int ADDS_PARTITIONS_SINCE = 12;
 
@@ -122,8 +125,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
         long started = request.quotas().startWork();
         try {
-            boolean adds = request.header().apiVersion() >= ADDS_PARTITIONS_SINCE;
-            TransactionCheck check = check(id, body.transactionalId(), adds);
+            TransactionCheck check =
+                    check(id, body.transactionalId(), request.header().apiVersion());
             shard.require(id)
                     .appends()
                     .append(batch.nioBuffer(), body.acks(), body.timeoutMs(), check, released, reply);
@@ -136,9 +139,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
     }
 
-    private TransactionCheck check(TopicPartition id, @Nullable String transactionalId, boolean adds) {
+    private TransactionCheck check(TopicPartition id, @Nullable String transactionalId, int version) {
         return transactionalId == null
                 ? (producerId, epoch, answered) -> answered.accept(ErrorCode.INVALID_TXN_STATE)
-                : transactions.check(transactionalId, adds, id);
+                : transactions.check(
+                        transactionalId, version >= ADDS_PARTITIONS_SINCE, version >= KNOWS_ABORTABLE_SINCE, id);
     }
 }

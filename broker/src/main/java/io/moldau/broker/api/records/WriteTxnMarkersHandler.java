@@ -87,6 +87,10 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     }
 
     private void write(PartitionShard shard, TopicPartition id, TransactionMarker end, Consumer<ErrorCode> written) {
+        if (end.producerEpoch() < 0 && shard.find(id) != null) {
+            written.accept(ErrorCode.INVALID_PRODUCER_EPOCH);
+            return;
+        }
         if (id.topic().equals(groups.topic())) {
             groups.endTransaction(shard.loop(), id, end, written);
             return;
