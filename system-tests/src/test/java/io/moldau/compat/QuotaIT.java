@@ -81,7 +81,7 @@ class QuotaIT {
         for (Map.Entry<String, Future<Double>> each : measuring.entrySet()) {
             shares.put(each.getKey(), each.getValue().get(Limits.HANG.toMillis(), TimeUnit.MILLISECONDS));
         }
-        System.out.println("rate / quota: " + shares);
+        System.out.println("QuotaIT: rate / quota: " + shares);
         // Kafka's rate swings with its samples.
         shares.forEach((name, share) ->
                 assertThat(Math.abs(share - 1)).as(name).isLessThan(name.startsWith("KAFKA") ? 0.35 : 0.1));
@@ -108,8 +108,11 @@ class QuotaIT {
                 load.acks(),
                 "auto.offset.reset",
                 "earliest",
+                // The part of a batch that ends a response counts, too, so a response holds 20 whole ones.
+                "batch.size",
+                0,
                 "max.partition.fetch.bytes",
-                100_000);
+                102_000);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
                 var consumer =
                         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {

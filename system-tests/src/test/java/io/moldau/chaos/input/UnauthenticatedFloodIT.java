@@ -63,9 +63,14 @@ class UnauthenticatedFloodIT {
     @AfterEach
     void stop() throws IOException {
         broker.close();
+        closeFlood();
+    }
+
+    private void closeFlood() throws IOException {
         for (SocketChannel connection : flood) {
             connection.close();
         }
+        flood.clear();
     }
 
     private static List<Attack> attacks() throws Exception {
@@ -101,9 +106,12 @@ class UnauthenticatedFloodIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
         }
         try (var connected = producer()) {
-            p99Ms(connected, flood(CONNECTIONS / 2)); // compiles the code of both
-            double quietMs = p99Ms(connected, new CompletableFuture<>().completeOnTimeout(true, 15, TimeUnit.SECONDS));
+            for (int i = 0; i < 2; i++) {
+                p99Ms(connected, flood(CONNECTIONS)); // compiles the code of both
+            }
             double floodedMs = p99Ms(connected, flood(CONNECTIONS));
+            // Last, as the compilers would make it look worse.
+            double quietMs = p99Ms(connected, new CompletableFuture<>().completeOnTimeout(true, 15, TimeUnit.SECONDS));
 
             Future<?> more = flood(CONNECTIONS / 4);
             try (var late = producer()) {
@@ -150,6 +158,7 @@ class UnauthenticatedFloodIT {
      * Opens connections from another address than that of the correct clients, and trickles bytes into earlier ones.
      */
     private Future<?> flood(int connections) throws Exception {
+        closeFlood();
         List<Attack> attacks = attacks();
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             long startNs = System.nanoTime();
