@@ -23,10 +23,7 @@ final class UnauthenticatedConnections implements FrameBudget {
 
     private static final int MIN_CONNECTIONS = 32;
 
-    /**
-     * How long a new connection is safe from eviction: otherwise, many clients of one address that connect at once
-     * would displace each other.
-     */
+    /** Time to authenticate: without it, many clients that connect at once would displace each other. */
     static final long GRACE_MS = 1_000;
 
     private final Clock clock;
@@ -59,9 +56,10 @@ final class UnauthenticatedConnections implements FrameBudget {
                 byAddress.entrySet(),
                 Comparator.comparingInt(entry -> entry.getValue().size()));
         var oldest = most.getValue().entrySet().iterator().next();
-        boolean hasFewer = byAddress.getOrDefault(address, Map.of()).size()
-                < most.getValue().size() / 2;
-        if (!hasFewer && clock.monotonicMs() - oldest.getValue() < GRACE_MS) {
+        int own = byAddress.getOrDefault(address, Map.of()).size();
+        boolean hadItsTime = clock.monotonicMs() - oldest.getValue() >= GRACE_MS;
+        // No address displaces its own connections: a flood would get a new handshake for each.
+        if (own >= (hadItsTime ? most.getValue().size() : most.getValue().size() / 2)) {
             return false;
         }
         Runnable close = oldest.getKey();

@@ -230,17 +230,34 @@ class AuthenticatorTest {
     }
 
     @Test
-    void aNewClientDisplacesOneThatHasHadItsTime() {
+    void aFloodGetsNoMoreConnectionsUntilItsOwnHaveEnded() {
         Peer authenticated = new Peer().login("alice");
         List<Peer> silent = Stream.generate(Peer::new).limit(ROOM).toList();
-        assertThat(new Peer().closed).isTrue();
         scheduler.advance(UnauthenticatedConnections.GRACE_MS);
-
-        new Peer().login("bob").send(METADATA, 1);
+        assertThat(new Peer().closed).isTrue();
+        assertThat(silent).noneMatch(peer -> peer.closed);
         authenticated.send(METADATA, 1);
 
-        assertThat(served).containsExactly("bob", "alice");
-        assertThat(silent).filteredOn(peer -> peer.closed).containsExactly(silent.get(0));
+        scheduler.advance(FakeSasl.LIMITS.timeoutMs());
+        new Peer().login("bob").send(METADATA, 1);
+
+        assertThat(served).containsExactly("alice", "bob");
+    }
+
+    @Test
+    void aNewClientDisplacesOneThatHasHadItsTime() throws IOException {
+        var connections = new UnauthenticatedConnections(scheduler.clock(), 0, 100_000);
+        List<InetAddress> closed = new ArrayList<>();
+        for (int i = 1; i <= ROOM; i++) {
+            InetAddress address = InetAddress.getByName("127.0.1." + i);
+            connections.add(address, () -> closed.add(address));
+        }
+        assertThat(connections.makeRoom(InetAddress.getLoopbackAddress())).isFalse();
+
+        scheduler.advance(UnauthenticatedConnections.GRACE_MS);
+
+        assertThat(connections.makeRoom(InetAddress.getLoopbackAddress())).isTrue();
+        assertThat(closed).hasToString("[/127.0.1.1]");
     }
 
     @Test
