@@ -26,6 +26,12 @@ public sealed interface StoreOp {
     /** Changes nothing, and fails the transaction unless the node has this version. */
     record Check(String path, int expectedVersion) implements StoreOp {}
 
+    /**
+     * Changes no node, and fails the transaction unless the node exists. Raises the czxid of later nodes: a quorum
+     * raises it above {@code floor} at once, ZooKeeper only by one, as with every transaction.
+     */
+    record RaiseCzxid(String path, long floor) implements StoreOp {}
+
     /** How long a created node exists, and whether its name is extended. */
     enum Lifetime {
         /** Until deleted. */

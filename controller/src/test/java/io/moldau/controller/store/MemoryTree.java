@@ -167,6 +167,8 @@ public final class MemoryTree {
                 return set.expectedVersion() == StoreOp.ANY_VERSION || set.expectedVersion() == node.version
                         ? write(set, node)
                         : StoreError.BAD_VERSION;
+            } else if (op instanceof StoreOp.RaiseCzxid) {
+                return apply(new StoreOp.Check(op.path(), StoreOp.ANY_VERSION));
             }
             int expected = op instanceof StoreOp.Check check
                     ? check.expectedVersion()

@@ -283,6 +283,8 @@ public final class ZkMetadataStore implements MetadataStore {
             } else if (op instanceof StoreOp.Check check) {
                 curatorOps.add(
                         factory.check().withVersion(check.expectedVersion()).forPath(path));
+            } else if (op instanceof StoreOp.RaiseCzxid) {
+                curatorOps.add(factory.check().forPath(path));
             }
         }
         return curatorOps;
