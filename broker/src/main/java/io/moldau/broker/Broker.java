@@ -72,6 +72,7 @@ public final class Broker {
     private final ControlPlane control;
     private final SocketServer server;
     private final Monitoring monitoring;
+    private final RelationGraph relations;
 
     private volatile List<Endpoint> advertised = List.of();
     private volatile boolean stopping;
@@ -108,6 +109,7 @@ public final class Broker {
         GroupCoordinatorKind groupKind = new GroupCoordinatorKind(config.groups(), ports.clock(), ports::random);
         this.groups = new Coordinators<>(groupKind, config.coordinator(), ports.partitionLoops(), ports.clock());
         Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
+        this.relations = new RelationGraph(id, config, ports, dialer, metadata);
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
         this.partitions = new Partitions(
                 id,
@@ -159,6 +161,7 @@ public final class Broker {
                 sessions,
                 groups,
                 transactions,
+                relations,
                 control);
         this.server = new SocketServer(
                 config.network(),
@@ -229,6 +232,11 @@ public final class Broker {
     /** This broker's metrics and state snapshots. */
     public Monitoring monitoring() {
         return monitoring;
+    }
+
+    /** The state of the cluster as relations. */
+    public RelationGraph relations() {
+        return relations;
     }
 
     /** Opens the logs, then the listeners, then joins the cluster; on the controller loop. */

@@ -84,6 +84,7 @@ record Handlers(
         FetchSessionCache sessions,
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
+        RelationGraph relations,
         ControlPlane control) {
 
     List<ApiHandler<?>> all() {
@@ -96,6 +97,7 @@ record Handlers(
                         ofAcls(),
                         ofSecurity(),
                         transactions.handlers(partitions, creation),
+                        relations.handlers(),
                         controllerHandlers(),
                         control.handlers())
                 .flatMap(List::stream)

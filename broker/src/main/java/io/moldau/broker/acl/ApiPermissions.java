@@ -142,6 +142,9 @@ public final class ApiPermissions {
             case ALTER_CLIENT_QUOTAS -> requires(ALTER_CLUSTER_CONFIGS);
             case DESCRIBE_CLUSTER -> inHandler(DESCRIBE_CLUSTER);
 
+            // Relations
+            case FETCH_RELATIONS -> requires(CLUSTER_ACTION);
+
             // Delegation tokens: their owners and renewers need no ACL.
             case CREATE_DELEGATION_TOKEN -> inHandler(CREATE_TOKENS);
             case DESCRIBE_DELEGATION_TOKEN -> inHandler(DESCRIBE_TOKEN, DESCRIBE_TOKENS);

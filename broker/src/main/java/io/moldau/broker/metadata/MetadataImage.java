@@ -15,6 +15,8 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -73,6 +75,14 @@ public record MetadataImage(
     /** The error for a topic that is not in this image. */
     public ErrorCode unknownTopicError() {
         return isComplete ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
+    }
+
+    /** The live brokers, and those that have a replica; takes a step for each partition. */
+    public SortedSet<Integer> brokerIds() {
+        SortedSet<Integer> ids = new TreeSet<>(brokers.keySet());
+        topics.values()
+                .forEach(topic -> topic.partitions().values().forEach(partition -> ids.addAll(partition.replicas())));
+        return ids;
     }
 
     /** Whether the controller lists this broker as live. */

@@ -1,0 +1,39 @@
+package io.moldau.broker.api.query;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
+import io.moldau.broker.relations.LocalFragments;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.FetchRelationsRequest;
+import io.moldau.protocol.message.FetchRelationsResponse;
+
+/** Answers another broker with this broker's rows of some relations. An API of Moldau's own. */
+public final class FetchRelationsHandler implements ApiHandler<FetchRelationsRequest> {
+    private final LocalFragments fragments;
+
+    public FetchRelationsHandler(LocalFragments fragments) {
+        this.fragments = fragments;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.FETCH_RELATIONS;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, FetchRelationsRequest message) {
+        fragments.answer(message, request::respond);
+    }
+
+    @Override
+    public ApiMessage failure(FetchRelationsRequest message, ApiException error) {
+        return FetchRelationsResponse.builder().errorCode(error.error().code()).build();
+    }
+}

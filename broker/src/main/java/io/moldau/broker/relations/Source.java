@@ -1,0 +1,58 @@
+package io.moldau.broker.relations;
+
+import io.moldau.broker.acl.Permission;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Provides this broker's rows of a relation.
+ *
+ * <p>A client needs Describe on the cluster to read any relation. It sees a row only if it may also describe the
+ * resources in the columns {@code topic}, {@code group_id} and {@code transactional_id}.
+ *
+ * @param permissions what a client needs besides: on the cluster, or on the resource in one of those columns
+ * @param <T> the immutable object behind one row
+ */
+public record Source<T>(View<T> view, Scope scope, List<Permission> permissions, Capture<T> capture) {
+    /** Which brokers have the rows of a relation. */
+    public enum Scope {
+        /** Each broker has its own rows, and the relation is their union. */
+        EACH_BROKER,
+        /** Each broker has all rows. */
+        ANY_BROKER,
+        /** The controller has all rows. */
+        CONTROLLER
+    }
+
+    /** Takes the current state from its owner. */
+    @FunctionalInterface
+    public interface Capture<T> {
+        /**
+         * Begins on the controller loop.
+         *
+         * @return completes on any thread; a background thread iterates once, and may block. The message of a failure tells
+         *     the user why the rows are missing
+         */
+        CompletableFuture<? extends Iterable<T>> begin();
+    }
+
+    /** A source that needs no further permission. */
+    public Source(View<T> view, Scope scope, Capture<T> capture) {
+        this(view, scope, List.of(), capture);
+    }
+
+    /** This source, for clients with a further permission only. */
+    public Source<T> requiring(Permission permission) {
+        return new Source<>(
+                view,
+                scope,
+                Stream.concat(permissions.stream(), Stream.of(permission)).toList(),
+                capture);
+    }
+
+    /** The relation with all its columns. */
+    public Relation relation() {
+        return view.relation();
+    }
+}
