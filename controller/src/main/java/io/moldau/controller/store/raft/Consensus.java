@@ -1,0 +1,78 @@
+package io.moldau.controller.store.raft;
+
+import java.util.List;
+
+/**
+ * The port to the Raft engine of one member: a replicated log of commands, which are bytes. All calls and callbacks run
+ * on the store's loop, and none blocks.
+ */
+public interface Consensus {
+    /** What the committed commands are applied to. Deterministic. */
+    interface StateMachine {
+        /** Applies a command. Indexes grow, with gaps where the engine has entries of its own. */
+        void apply(long index, byte[] command);
+
+        /** The whole state, in at least one chunk. */
+        List<byte[]> snapshot();
+
+        /** Replaces the whole state. */
+        void restore(List<byte[]> chunks);
+    }
+
+    /** The surroundings of the engine. */
+    interface Listener {
+        /** Carries a message to {@link #receive} of another member, or loses it. */
+        void send(Member to, byte[] message);
+
+        /** The result of {@link #isLeader}, {@link #term} or {@link #members} has changed. */
+        void onChange();
+    }
+
+    /** One step of a membership change. */
+    enum Change {
+        ADD_LEARNER,
+        PROMOTE,
+        REMOVE
+    }
+
+    /** Appends a command, which is not empty, if this member leads. It may be lost: the proposer watches the state machine. */
+    void propose(byte[] command);
+
+    /**
+     * Runs {@code current} when the state machine has every command that was committed before this call. It never runs if
+     * this member does not lead, or loses the lead first.
+     */
+    void read(Runnable current);
+
+    /** The committed members. */
+    Members members();
+
+    /** Proposes a change of {@link #members}. It is dropped while another is uncommitted, and may be lost like a command. */
+    void change(Change change, Member member);
+
+    /** Whether this member leads, and has committed an entry of its term. */
+    boolean isLeader();
+
+    int term();
+
+    long commitIndex();
+
+    /** The last index that a member is known to have; for the leader. */
+    long matchIndex(Member member);
+
+    /**
+     * Handles a message of another member.
+     *
+     * @throws InvalidFrameException if it is malformed
+     */
+    void receive(Member from, byte[] message);
+
+    /** A hint that messages reach a member again. */
+    void onReachable(Member member);
+
+    /** A hint that the process of a member has ended: if it led, the election need not wait for a timeout. */
+    void onDead(Member member);
+
+    /** Stops at once, like a crash. */
+    void close();
+}

@@ -1,0 +1,28 @@
+package io.moldau.controller.store.raft;
+
+import io.moldau.config.HostPort;
+import io.moldau.protocol.wire.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker in the quorum. One that has lost its disk has forgotten its votes, so it returns as another member: with the
+ * same broker id and a new directory id (KIP-853).
+ *
+ * @param address of its inter-broker listener; may change, and does not count for equality
+ */
+public record Member(int id, Uuid directoryId, HostPort address) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Member member && id == member.id && directoryId.equals(member.directoryId);
+    }
+
+    @Override
+    public int hashCode() {
+        return id;
+    }
+
+    @Override
+    public String toString() {
+        return id + "@" + address;
+    }
+}
