@@ -5,6 +5,7 @@ import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
+import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.LogServices;
@@ -61,6 +62,7 @@ public final class Broker {
     private final Configs configs;
     private final SecurityGraph security;
     private final ReplicationQuotas quotas;
+    private final Jobs jobs;
     private final Coordinators<GroupShard> groups;
     private final TransactionGraph transactions;
     private final Partitions partitions;
@@ -94,6 +96,7 @@ public final class Broker {
         this.ports = ports;
         this.membership = membership;
         this.quotas = ReplicationQuotas.of(ports.clock(), config.throttle());
+        this.jobs = new Jobs(id, ports.controllerLoop(), ports.clock());
         this.metadata = new MetadataCache(ports.controllerLoop());
         this.registration = new Registration(id, ports, membership, metadata);
         ReplicationGraph replication = new ReplicationGraph(
@@ -227,6 +230,11 @@ public final class Broker {
     /** The replicas on this broker, for monitoring; read each shard on its own loop. */
     public Partitions partitions() {
         return partitions;
+    }
+
+    /** The background work of this broker. */
+    public Jobs jobs() {
+        return jobs;
     }
 
     /** This broker's metrics and state snapshots. */

@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
  * @param controllerLoop the loop of the metadata store, of the controller and of the log store
  * @param networkLoops the loops on which {@code transport} puts accepted connections
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
+ * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
  * @param store reports on {@code controllerLoop}
  * @param disks one per log directory
  * @param hostName the machine's name, advertised where a listener names no host; called on a background thread, and may
@@ -41,6 +42,7 @@ public record BrokerPorts(
         List<? extends Loop> networkLoops,
         List<? extends Loop> partitionLoops,
         Background background,
+        Background jobThreads,
         Transport transport,
         SecurityPort security,
         MetadataStore store,
@@ -61,6 +63,7 @@ public record BrokerPorts(
                 networkLoops,
                 partitionLoops,
                 background,
+                jobThreads,
                 transport,
                 security,
                 new MeasuredStore(store, clock, metrics),

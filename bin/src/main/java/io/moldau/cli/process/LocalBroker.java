@@ -140,6 +140,7 @@ final class LocalBroker implements RunningBroker {
                 loops.network(),
                 loops.partitions(),
                 loops.background(),
+                loops.jobThreads(),
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 SystemSecurity.INSTANCE,
                 new ZkMetadataStore(

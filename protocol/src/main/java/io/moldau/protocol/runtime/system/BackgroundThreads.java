@@ -6,6 +6,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -28,14 +29,25 @@ public final class BackgroundThreads implements Background, AutoCloseable {
      * @param queueCapacity maximum tasks that wait for a thread, at least 1
      */
     public BackgroundThreads(String name, int count, int queueCapacity) {
+        this(new DefaultThreadFactory(name, true), count, queueCapacity);
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    private BackgroundThreads(ThreadFactory factory, int count, int queueCapacity) {
         this.threads = new ThreadPoolExecutor(
+                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(queueCapacity), factory);
+    }
+
+    /** Threads that yield the processor to all others. They start with the first work, and stay. */
+    static BackgroundThreads lowPriority(String name, int count, int queueCapacity) {
+        ThreadFactory named = new DefaultThreadFactory(name, true);
+        return new BackgroundThreads(
+                worker -> named.newThread(() -> {
+                    ThreadPriority.lower();
+                    worker.run();
+                }),
                 count,
-                count,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(queueCapacity),
-                new DefaultThreadFactory(name, true));
-        this.threads.allowCoreThreadTimeOut(true);
+                queueCapacity);
     }
 
     @Override

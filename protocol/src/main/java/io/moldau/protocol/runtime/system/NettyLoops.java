@@ -32,12 +32,15 @@ public final class NettyLoops implements AutoCloseable {
     private static final int BACKGROUND_QUEUE = 200_000;
 
     private static final int RESOLVER_QUEUE = 1_000;
+    private static final int JOB_THREADS = 2;
+    private static final int JOB_QUEUE = 1_000;
 
     private final NettyLoopGroup network;
     private final NettyLoopGroup partitions;
     private final NettyLoopGroup controller;
     private final BackgroundThreads background;
     private final BackgroundThreads resolver;
+    private final BackgroundThreads jobThreads;
 
     /**
      * @param networkLoops at least 1
@@ -50,6 +53,7 @@ public final class NettyLoops implements AutoCloseable {
         this.controller = new NettyLoopGroup("controller", 1, faults);
         this.background = new BackgroundThreads("background", BACKGROUND_THREADS, BACKGROUND_QUEUE);
         this.resolver = new BackgroundThreads("resolver", 1, RESOLVER_QUEUE);
+        this.jobThreads = BackgroundThreads.lowPriority("job", JOB_THREADS, JOB_QUEUE);
     }
 
     /** The loops that own connections, as one group for the transport. */
@@ -78,6 +82,14 @@ public final class NettyLoops implements AutoCloseable {
     }
 
     /**
+     * Threads of low priority for scans and audits. Separate from the {@link #background} threads, so that no fsync
+     * waits for them.
+     */
+    public Background jobThreads() {
+        return jobThreads;
+    }
+
+    /**
      * A thread that resolves host names. Separate from the {@link #background} threads: a connection to another broker
      * must not wait until thousands of logs are created.
      */
@@ -88,6 +100,7 @@ public final class NettyLoops implements AutoCloseable {
     /** Ends the background threads first, whose results still reach the loops, then the loops. */
     @Override
     public void close() {
+        jobThreads.close();
         background.close();
         resolver.close();
         controller.close();
