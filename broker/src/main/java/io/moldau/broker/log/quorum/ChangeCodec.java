@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of changes: for each one its kind, then its components in order, big-endian; arrays follow their length. */
+/**
+ * The bytes of changes: for each one its kind, then its components in order, big-endian; arrays follow their length.
+ */
 final class ChangeCodec {
     private static final byte IDENTITY = 1;
     private static final byte VOTE = 2;

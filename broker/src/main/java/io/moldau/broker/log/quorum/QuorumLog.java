@@ -13,19 +13,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The vote, the log and the snapshot of a member of the quorum, in one file of a log directory that the caller has locked.
+ * The vote, the log and the snapshot of a member of the quorum, in one file of a log directory that the caller has
+ * locked.
  *
  * <pre>
  * file  = format:int32 frame(recoveryPoint:int64) frame(changes)+
  * frame = length:int32 crc32c:int32 payload
  * </pre>
  *
- * <p>A write appends one frame and forces the file. A write with a snapshot replaces the file atomically by one that holds
- * the present state in its first frame of changes.
+ * <p>A write appends one frame and forces the file. A write with a snapshot replaces the file atomically by one that
+ * holds the present state in its first frame of changes.
  *
- * <p>The recovery point, a position in the file, tells a torn write from damage (Alagappan et al., Protocol-Aware Recovery for
- * Consensus-Based Storage). It is written after each force, so it is never ahead of the disk, and a power loss leaves it at most one
- * frame behind. An invalid frame below it is damage, and the file is refused; from it on, it is a torn write, and is removed.
+ * <p>The recovery point, a position in the file, tells a torn write from damage (Alagappan et al., Protocol-Aware
+ * Recovery for Consensus-Based Storage). It is written after each force, so it is never ahead of the disk, and a power
+ * loss leaves it at most one frame behind. An invalid frame below it is damage, and the file is refused; from it on, it
+ * is a torn write, and is removed.
  */
 public final class QuorumLog implements RaftStorage {
     /** A plain file: Kafka ignores those, but does not start with a directory that is no partition. */

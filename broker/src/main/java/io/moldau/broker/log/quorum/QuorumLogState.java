@@ -28,7 +28,8 @@ final class QuorumLogState {
         } else if (change instanceof Entry entry) {
             append(entry);
         } else if (change instanceof Truncation truncation) {
-            entries.subList(countBelow(truncation.fromIndex()), entries.size()).clear();
+            entries.subList(countBelow(Math.max(truncation.fromIndex(), firstIndex())), entries.size())
+                    .clear();
         } else {
             install((Snapshot) change);
         }

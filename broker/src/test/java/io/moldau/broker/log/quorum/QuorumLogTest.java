@@ -111,6 +111,12 @@ class QuorumLogTest {
     }
 
     @Test
+    void aTruncationLeavesTheSnapshot() throws IOException {
+        write(disk, List.of(WRITES.get(1), List.of(snapshot(2, 1), new Truncation(1), entry(3, 2))));
+        assertThat(restored(disk)).endsWith("2.1=m[a, b] [3.2=x]");
+    }
+
+    @Test
     void refusesAGap() {
         assertThatThrownBy(() -> write(disk, List.of(List.of(entry(2, 1)))))
                 .hasMessage("the next entry has index 1, not 2");

@@ -27,7 +27,7 @@ public interface RaftStorage extends Closeable {
     /** Appends an entry. Its index follows that of the last entry or, without one, of the snapshot; the first is 1. */
     record Entry(long index, int term, byte[] data) implements Change {}
 
-    /** Removes the entries from an index on, which is above that of the snapshot. */
+    /** Removes the entries from an index on. The snapshot stays. */
     record Truncation(long fromIndex) implements Change {}
 
     /**
