@@ -37,6 +37,9 @@ public final class Moldau {
     /** Runs one command. Exits with 0 on success, 1 on failure and 2 for invalid arguments. */
     public static void main(String[] arguments) {
         StderrLogs.use();
+        // picocli would search every jar for Groovy, and load JDBC for types that no option has.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
         System.exit(run(Console.ofProcess(), arguments));
     }
 

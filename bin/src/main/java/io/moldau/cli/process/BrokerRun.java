@@ -66,18 +66,21 @@ final class BrokerRun {
      * @param onReady receives the broker and the time since the JVM started
      */
     void run(BrokerConfig config, BiConsumer<RunningBroker, Duration> onReady) throws IOException {
-        run(
+        start(
                 config,
                 start -> List.of(start.start(config)),
                 (brokers, startUp) -> onReady.accept(brokers.get(0), startUp));
+        awaitEnd();
     }
 
     /**
-     * Runs brokers until the process gets a signal to stop, and stops them in the reverse order of their start.
+     * Starts brokers, and returns when they are ready. A signal to the process stops them in the reverse order of their start.
      *
      * @param config its questionable settings are logged as warnings
      */
-    void run(BrokerConfig config, Start start, BiConsumer<List<RunningBroker>, Duration> onReady) throws IOException {
+    StartedBrokers start(BrokerConfig config, Start start, BiConsumer<List<RunningBroker>, Duration> onReady)
+            throws IOException {
+        Preloading.start();
         Path directory = logDirectory(console);
         requireWritable(directory);
         LogSetup.use(audience, directory);
@@ -88,7 +91,7 @@ final class BrokerRun {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started), "shutdown"));
         onReady.accept(startAll(start, started), sinceStart());
         console.out().flush();
-        awaitEnd();
+        return started;
     }
 
     /** Fails early: otherwise the broker would join the cluster, then exit when it writes its pid file. */
@@ -130,7 +133,7 @@ final class BrokerRun {
     }
 
     /** Waits forever: a signal ends the process, and the shutdown hook stops the brokers. */
-    private static void awaitEnd() {
+    static void awaitEnd() {
         try {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {

@@ -64,6 +64,13 @@ public final class Dev implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        start();
+        BrokerRun.awaitEnd();
+        return 0;
+    }
+
+    /** Returns when the brokers are ready. */
+    StartedBrokers start() throws IOException {
         if (brokers < 1 || brokers > MAX_BROKERS) {
             throw new Failure("--brokers " + brokers + ": from 1 to " + MAX_BROKERS + " fit into one process");
         }
@@ -73,9 +80,8 @@ public final class Dev implements Callable<Integer> {
                     + securityFiles + " to open it to every client");
         }
         security = secure ? new DevSecurity(securityFiles) : null;
-        new BrokerRun(console, launcher, LogSetup.Audience.DEV)
-                .run(config(0, ""), this::startAll, (all, startUp) -> announce(all, startUp));
-        return 0;
+        return new BrokerRun(console, launcher, LogSetup.Audience.DEV)
+                .start(config(0, ""), this::startAll, (all, startUp) -> announce(all, startUp));
     }
 
     /** The first broker starts the ZooKeeper that all of them use. */

@@ -37,6 +37,11 @@ final class StartedBrokers implements BrokerLauncher {
         return broker;
     }
 
+    /** The broker that was started first; only while it runs. */
+    RunningBroker first() {
+        return running.getLast();
+    }
+
     /** Notes that no more brokers will be started, and that the started ones may be stopped. */
     void onStartFinished() {
         startFinished.countDown();

@@ -1,9 +1,6 @@
 package io.moldau.cli.process;
 
 import io.moldau.cli.Console;
-import io.moldau.cli.LogSetup;
-import io.moldau.cli.process.BrokerLauncher.RunningBroker;
-import io.moldau.config.BrokerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
@@ -40,19 +38,22 @@ public final class TrainingRun implements Callable<Integer> {
     public Integer call() throws IOException {
         Path directory = Files.createTempDirectory("moldau-rehearsal");
         try {
-            LogSetup.use(LogSetup.Audience.BROKER, directory.resolve("logs"));
-            RunningBroker broker = launcher.start(BrokerConfig.of(Map.of(
-                    "broker.id", "0",
-                    "listeners", "PLAINTEXT://localhost:0",
-                    "log.dirs", directory.resolve("data").toString())));
+            StartedBrokers brokers = dev(directory).start();
             try {
-                return perform(broker.advertised().get(0).hostAndPort());
+                return perform(brokers.first().advertised().get(0).hostAndPort());
             } finally {
-                broker.stop();
+                brokers.stop();
             }
         } finally {
             delete(directory);
         }
+    }
+
+    private Dev dev(Path directory) {
+        Map<String, String> environment =
+                Map.of("LOG_DIR", directory.resolve("logs").toString());
+        Dev dev = new Dev(new Console(console.in(), console.out(), console.err(), environment, false, false), launcher);
+        return CommandLine.populateCommand(dev, "--port=0", "--data=" + directory.resolve("data"));
     }
 
     private int perform(String bootstrap) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import net.openhft.chronicle.bytes.MappedBytes;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
+import net.openhft.posix.PosixAPI;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ final class MappedTable implements WritableTable {
      * down, and a broker may create its first mapping while it stops.
      */
     static void prepare() {
+        // Chronicle would generate bindings to the C library, which takes a tenth of a broker's start. It needs them
+        // only for an asynchronous msync when it unmaps, which makes nothing durable.
+        PosixAPI.useNoOpPosixApi();
         BackgroundResourceReleaser.releasePendingResources();
     }
 
