@@ -84,6 +84,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /** The catalogue of all commands, with their dependencies. */
@@ -91,6 +92,9 @@ final class Commands {
 
     /** Scripts look for this name in the process list: the launcher uses it in place of "broker start". */
     static final String BROKER_PROCESS = "kafka.Kafka";
+
+    /** The commands that start brokers in this process. */
+    static final Set<String> RUN_BROKERS = Set.of("dev", BROKER_PROCESS, "rehearse");
 
     private Commands() {}
 

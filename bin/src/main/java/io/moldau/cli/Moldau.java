@@ -2,6 +2,7 @@ package io.moldau.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.cli.process.Preloading;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class Moldau {
 
     /** Runs one command. Exits with 0 on success, 1 on failure and 2 for invalid arguments. */
     public static void main(String[] arguments) {
+        if (arguments.length > 0 && Commands.RUN_BROKERS.contains(arguments[0])) {
+            Preloading.start();
+        }
         StderrLogs.use();
         // picocli would search every jar for Groovy, and load JDBC for types that no option has.
         System.setProperty("picocli.disable.closures", "true");

@@ -80,7 +80,7 @@ final class BrokerRun {
      */
     StartedBrokers start(BrokerConfig config, Start start, BiConsumer<List<RunningBroker>, Duration> onReady)
             throws IOException {
-        Preloading.start();
+
         Path directory = logDirectory(console);
         requireWritable(directory);
         LogSetup.use(audience, directory);
