@@ -1,6 +1,7 @@
 package io.moldau.admin;
 
 import io.moldau.admin.GroupDescription.MemberDescription;
+import io.moldau.broker.group.ConsumerAssignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;

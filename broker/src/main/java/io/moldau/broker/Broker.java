@@ -174,25 +174,22 @@ public final class Broker {
                 new RequestDispatcher(
                         handlers.all(), transactions.lookup()::features, ports.heapBytes(), security.acls()),
                 ports.heapBytes());
-        this.monitoring = Monitoring.of(
-                id,
-                clusterId,
-                config,
-                ports,
-                new Monitoring.Parts(
-                        partitions,
-                        logs,
-                        groups,
-                        groupKind.metrics(),
-                        transactions,
-                        metadata,
-                        control,
-                        replication,
-                        server,
-                        sessions,
-                        storeMetrics,
-                        flushes,
-                        () -> stopping));
+        Monitoring.Parts parts = new Monitoring.Parts(
+                partitions,
+                logs,
+                groups,
+                groupKind.metrics(),
+                transactions,
+                metadata,
+                control,
+                replication,
+                server,
+                sessions,
+                storeMetrics,
+                flushes,
+                () -> stopping);
+        this.monitoring = Monitoring.of(id, clusterId, config, ports, parts);
+        relations.register(parts, configs.topics(), monitoring.metrics());
     }
 
     /**

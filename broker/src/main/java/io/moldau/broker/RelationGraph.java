@@ -1,26 +1,40 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.query.FetchRelationsHandler;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.MetadataHistory;
+import io.moldau.broker.metadata.TopicConfigs;
+import io.moldau.broker.metrics.BrokerMetrics;
 import io.moldau.broker.relations.Catalog;
 import io.moldau.broker.relations.ClusterGatherer;
 import io.moldau.broker.relations.Gatherer;
 import io.moldau.broker.relations.LocalFragments;
+import io.moldau.broker.snapshot.CoordinatorRelations;
+import io.moldau.broker.snapshot.DiskGrowth;
+import io.moldau.broker.snapshot.MetadataRelations;
+import io.moldau.broker.snapshot.ReplicaRelations;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.NetworkConfig;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Dialer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The part of a broker's graph that offers its state as relations. Any thread. */
 public final class RelationGraph {
     private final Catalog catalog = new Catalog();
+    private final int brokerId;
+    private final BrokerPorts ports;
     private final NetworkConfig network;
     private final LocalFragments local;
     private final Gatherer gatherer;
 
     RelationGraph(int brokerId, BrokerConfig config, BrokerPorts ports, Dialer dialer, MetadataCache metadata) {
+        this.brokerId = brokerId;
+        this.ports = ports;
         this.network = config.network();
         this.local = new LocalFragments(
                 brokerId, catalog, ports.controllerLoop(), ports.background(), ports.clock(), ports.heapBytes());
@@ -32,6 +46,34 @@ public final class RelationGraph {
                 network.interBrokerListener(),
                 ports.background(),
                 ports.random());
+    }
+
+    /** Registers the relations over the broker's own state, before it receives metadata. */
+    void register(Monitoring.Parts parts, TopicConfigs configs, BrokerMetrics metrics) {
+        MetadataHistory history = new MetadataHistory(brokerId, ports.clock());
+        parts.metadata().listenToUpdates(history::onUpdate);
+        DiskGrowth growth = new DiskGrowth(ports.disks(), ports.clock());
+        metrics.onTick(growth::sample);
+        Loop loop = ports.controllerLoop();
+        catalog.registerFixed(() -> Stream.of(
+                        new MetadataRelations(
+                                        parts.metadata()::image,
+                                        configs,
+                                        history,
+                                        parts.control().controller()::image,
+                                        InternalTopics::contains)
+                                .sources(),
+                        new ReplicaRelations(brokerId, parts.partitions(), parts.logs(), history, growth, loop)
+                                .sources(),
+                        new CoordinatorRelations(
+                                        brokerId,
+                                        parts.groups(),
+                                        parts.transactions().coordinators(),
+                                        loop)
+                                .sources(),
+                        metrics.relations(brokerId, parts.server(), loop))
+                .flatMap(List::stream)
+                .toList());
     }
 
     /** The relations of this broker. */

@@ -34,4 +34,16 @@ public enum ConfigSource {
         }
         throw new IllegalArgumentException("a configuration's source has the unknown number " + code);
     }
+
+    /** The name that users see. */
+    public String shownAs() {
+        return switch (this) {
+            case DYNAMIC_TOPIC_CONFIG -> "topic";
+            case DYNAMIC_BROKER_CONFIG -> "broker";
+            case DYNAMIC_DEFAULT_BROKER_CONFIG -> "broker-defaults";
+            case STATIC_BROKER_CONFIG -> "file";
+            case DEFAULT_CONFIG -> "default";
+            case DYNAMIC_BROKER_LOGGER_CONFIG -> "logger";
+        };
+    }
 }

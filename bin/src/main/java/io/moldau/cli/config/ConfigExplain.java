@@ -18,7 +18,6 @@ import io.moldau.config.ConfigKey;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.KeyTable;
 import io.moldau.config.UpdateScope;
-import io.moldau.report.ConfigReport;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -113,7 +112,7 @@ public final class ConfigExplain extends AdminCommand {
         line(
                 "In force",
                 text(key, key.name(), value.value()) + " for " + subject + "; source: "
-                        + ConfigReport.sourceName(value.source()),
+                        + value.source().shownAs(),
                 out);
         Listing listing = new Listing("source", "sets", "value", "in_force");
         boolean isFirst = true;
@@ -125,17 +124,14 @@ public final class ConfigExplain extends AdminCommand {
                 // A broker does not list a default that it derives from other keys.
                 boolean isDefault = isFirst && source == value.source();
                 listing.row(
-                        ConfigReport.sourceName(source),
+                        source.shownAs(),
                         isDefault ? key.name() : null,
                         isDefault ? text(key, key.name(), value.value()) : null,
                         isDefault ? "yes" : "");
             }
             for (Synonym layer : set) {
                 listing.row(
-                        ConfigReport.sourceName(source),
-                        layer.name(),
-                        text(key, layer.name(), layer.value()),
-                        isFirst ? "yes" : "");
+                        source.shownAs(), layer.name(), text(key, layer.name(), layer.value()), isFirst ? "yes" : "");
                 isFirst = false;
             }
         }
@@ -185,11 +181,10 @@ public final class ConfigExplain extends AdminCommand {
         document.put("allowed", key.allowed().describe());
         document.put("change", change);
         document.put("value", value == null ? null : value.value());
-        document.put("source", value == null ? null : ConfigReport.sourceName(value.source()));
+        document.put("source", value == null ? null : value.source().shownAs());
         Listing layers = new Listing("source", "key", "value");
         if (value != null) {
-            value.layers()
-                    .forEach(layer -> layers.row(ConfigReport.sourceName(layer.source()), layer.name(), layer.value()));
+            value.layers().forEach(layer -> layers.row(layer.source().shownAs(), layer.name(), layer.value()));
         }
         document.put("layers", layers.maps());
         Json.print(document, out);

@@ -205,6 +205,18 @@ public final class GroupShard implements ActiveCoordinator {
         return views.list(states, types);
     }
 
+    /** Describes every group of this partition. */
+    public List<GroupStatus> describeAll() {
+        context.loop().assertOnLoop();
+        return views.describeAll();
+    }
+
+    /** The committed offsets of every group of this partition. */
+    public List<GroupOffset> allOffsets() {
+        context.loop().assertOnLoop();
+        return views.offsets();
+    }
+
     /** Counts the groups of this partition. */
     public GroupCounts count() {
         context.loop().assertOnLoop();

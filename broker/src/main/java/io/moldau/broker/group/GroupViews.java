@@ -1,7 +1,9 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.group.record.OffsetTable;
 import io.moldau.broker.group.record.StoredGroup;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -41,8 +43,7 @@ final class GroupViews {
         if (!matches(TYPE, typeFilter)) {
             return List.of();
         }
-        Set<String> ids = new HashSet<>(context.stored().groupIds());
-        groups.all().forEach(group -> ids.add(group.id()));
+        Set<String> ids = ids();
         List<ListedGroup> listed = new ArrayList<>(ids.size());
         for (String id : ids) {
             String state = state(id);
@@ -51,6 +52,38 @@ final class GroupViews {
             }
         }
         return listed;
+    }
+
+    private Set<String> ids() {
+        Set<String> ids = new HashSet<>(context.stored().groupIds());
+        groups.all().forEach(group -> ids.add(group.id()));
+        return ids;
+    }
+
+    List<GroupStatus> describeAll() {
+        return ids().stream()
+                .map(id -> new GroupStatus(describe(id), generation(id)))
+                .toList();
+    }
+
+    private int generation(String id) {
+        Group group = groups.find(id);
+        if (group != null) {
+            return group.generation().number();
+        }
+        StoredGroup stored = context.stored().group(id);
+        return stored == null ? 0 : stored.generation();
+    }
+
+    List<GroupOffset> offsets() {
+        List<GroupOffset> all = new ArrayList<>();
+        for (String id : context.stored().groupIds()) {
+            OffsetTable table = context.stored().offsets(id);
+            table.topics()
+                    .forEach((topic, partitions) -> partitions.forEach((partition, offset) ->
+                            all.add(new GroupOffset(id, new TopicPartition(topic, partition), offset))));
+        }
+        return all;
     }
 
     GroupCounts count() {

@@ -7,6 +7,7 @@ import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.log.segment.Segment;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +144,11 @@ public final class Log {
 
     public int segmentCount() {
         return state.segments().size();
+    }
+
+    /** Describes each segment, oldest first; {@code description} must neither change nor keep the segment. */
+    public <T> List<T> describeSegments(Function<Segment, T> description) {
+        return state.segments().all().stream().map(description).toList();
     }
 
     /** When the last batch was appended; after a restart, the time of the last segment's file. */

@@ -8,6 +8,7 @@ import io.moldau.protocol.message.UpdateMetadataResponse;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -26,6 +27,7 @@ public final class MetadataCache {
     private final Loop loop;
     private final List<Consumer<MetadataImage>> listeners = new ArrayList<>();
     private final List<Consumer<List<String>>> deletionListeners = new ArrayList<>();
+    private final List<BiConsumer<UpdateMetadataRequest, MetadataImage>> updateListeners = new ArrayList<>();
     private final ImageWaiters waiters;
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private boolean expectsTopics;
@@ -47,6 +49,11 @@ public final class MetadataCache {
     /** Notifies {@code listener} of each new image, on the loop. Called before the first request arrives. */
     public void listen(Consumer<MetadataImage> listener) {
         listeners.add(listener);
+    }
+
+    /** Like {@link #listen}, with the request that names what has changed. */
+    public void listenToUpdates(BiConsumer<UpdateMetadataRequest, MetadataImage> listener) {
+        updateListeners.add(listener);
     }
 
     /** Notifies {@code listener} of deleted topics, on the loop. Called before the first request arrives. */
@@ -138,6 +145,7 @@ public final class MetadataCache {
             }
             listeners.forEach(listener -> listener.accept(next));
             waiters.onImage(next);
+            updateListeners.forEach(listener -> listener.accept(request, next));
         }
         return UpdateMetadataResponse.builder().errorCode(error.code()).build();
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.metrics;
 
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.Snapshot;
 import io.moldau.broker.network.DeprecatedRequests.Kind;
 import io.moldau.broker.network.ListenerMetrics;
 import io.moldau.broker.network.RequestMetric;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +76,48 @@ final class ApiMetrics {
 
     private List<Distribution> values(String request, RequestMetric metric) {
         return of(request).map(requests -> requests.of(metric)).toList();
+    }
+
+    /**
+     * The requests of one API, or of a variant of it.
+     *
+     * @param times of whole requests, in milliseconds
+     */
+    record Summary(
+            String request,
+            long count,
+            double perSecond,
+            long errors,
+            long parked,
+            Snapshot times,
+            Snapshot localTimes) {}
+
+    /** Reads the metrics of the APIs that had requests. Any thread. */
+    Stream<Summary> summaries() {
+        return names().filter(request -> of(request).findAny().isPresent()).map(this::summary);
+    }
+
+    private Summary summary(String request) {
+        Histogram total = times(request, RequestMetric.TOTAL_TIME);
+        double perSecond = IntStream.range(0, RequestMetrics.VERSIONS)
+                .mapToDouble(version -> group.rate("RequestsPerSec", "request", request, "version", "" + version))
+                .sum();
+        long errors = Arrays.stream(ErrorCode.values())
+                .filter(error -> error != ErrorCode.NONE)
+                .flatMapToLong(error -> of(request).mapToLong(requests -> requests.error(error)))
+                .sum();
+        return new Summary(
+                request,
+                total.getCount(),
+                perSecond,
+                errors,
+                of(request).mapToLong(RequestMetrics::parked).sum(),
+                total.getSnapshot(),
+                times(request, RequestMetric.LOCAL_TIME).getSnapshot());
+    }
+
+    private Histogram times(String request, RequestMetric metric) {
+        return (Histogram) Objects.requireNonNull(group.find(metric.metricName(), "request", request));
     }
 
     /** Adds the meters of versions and errors that have occurred since the last call. */

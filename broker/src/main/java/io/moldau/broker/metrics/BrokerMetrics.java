@@ -1,7 +1,11 @@
 package io.moldau.broker.metrics;
 
 import com.codahale.metrics.MetricRegistry;
+import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.relations.Source;
 import io.moldau.broker.snapshot.Snapshots;
+import io.moldau.protocol.runtime.Loop;
+import java.util.List;
 
 /**
  * All metrics of one broker. Reading a gauge may wait for the loops for a moment, so a loop must not read one: it asks
@@ -36,6 +40,16 @@ public final class BrokerMetrics {
     /** The metrics by the names of their MBeans, such as {@code kafka.server:type=ReplicaManager,name=LeaderCount}. */
     public MetricRegistry registry() {
         return table.registry();
+    }
+
+    /** The relations over these metrics and over the connections, for the catalog. */
+    public List<Source<?>> relations(int brokerId, SocketServer server, Loop controllerLoop) {
+        return new TrafficRelations(brokerId, server, apis, topics, controllerLoop).sources();
+    }
+
+    /** Runs a task with each {@link #tick}. */
+    public void onTick(Runnable task) {
+        table.addTicking(nowNs -> task.run());
     }
 
     /**

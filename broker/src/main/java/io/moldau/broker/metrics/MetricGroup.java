@@ -1,12 +1,15 @@
 package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Meter;
+import com.codahale.metrics.Metric;
 import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.metrics.BeanName;
 import io.moldau.protocol.metrics.Distribution;
 import java.util.Collection;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The metrics of one type, such as {@code kafka.server:type=ReplicaManager}; adds them to the registry. */
 final class MetricGroup {
@@ -28,6 +31,17 @@ final class MetricGroup {
      */
     String name(String metric, String... tags) {
         return BeanName.of(metric.isEmpty() ? prefix : prefix + ",name=" + metric, tags);
+    }
+
+    /** The metric of that name, or null. Any thread. */
+    @Nullable
+    Metric find(String metric, String... tags) {
+        return table.registry().getMetrics().get(name(metric, tags));
+    }
+
+    /** The one-minute rate of a meter; 0 before its first event. Any thread. */
+    double rate(String metric, String... tags) {
+        return find(metric, tags) instanceof Meter meter ? meter.getOneMinuteRate() : 0;
     }
 
     /** Adds a gauge; {@code value} may block. */

@@ -49,6 +49,16 @@ final class TopicMetrics {
                 add(name, topics.computeIfAbsent(name, added -> new Topic(counters, new TreeSet<>()))));
     }
 
+    /** The topics of which this broker has a replica. Any thread. */
+    Set<String> names() {
+        return metrics.byTopic().keySet();
+    }
+
+    /** The one-minute rate of a topic's metric. Any thread. */
+    double rate(String topic, TopicMetric metric) {
+        return group.rate(metric.metricName(), "topic", topic);
+    }
+
     private void add(String name, Topic topic) {
         for (TopicMetric metric : TopicMetric.values()) {
             if (metric.isPerTopic() && topic.counters().get(metric) > 0) {

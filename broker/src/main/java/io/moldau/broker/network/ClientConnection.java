@@ -1,6 +1,5 @@
 package io.moldau.broker.network;
 
-import io.moldau.broker.network.DeprecatedRequests.Software;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.protocol.api.RequestHeader;
@@ -48,7 +47,7 @@ final class ClientConnection implements ConnectionHandler {
     /** Requests whose responses are given to the connection, and that the kernel has not taken yet. */
     private final Deque<Request> unsent = new ArrayDeque<>();
 
-    private Software software = Software.UNKNOWN;
+    private final ClientDetails details;
 
     /** Open from {@link #onOpen} until {@link #onClosed}. */
     private @Nullable Connection connection;
@@ -80,6 +79,7 @@ final class ClientConnection implements ConnectionHandler {
         this.unanswered = new RequestOrder(authenticator, throttle);
         this.clock = listener.clock();
         this.held = new HoldTime(clock);
+        this.details = new ClientDetails(clock.wallMs());
         this.idle = new IdleTimeout(loop, clock, maxIdleMs, throttle::isMuted, this::closeNow);
         this.metrics = listener.metrics();
         this.onEnd = onEnd;
@@ -97,12 +97,8 @@ final class ClientConnection implements ConnectionHandler {
         return authenticator;
     }
 
-    Software software() {
-        return software;
-    }
-
-    void identify(Software known) {
-        software = known;
+    ClientDetails details() {
+        return details;
     }
 
     long nowNs() {

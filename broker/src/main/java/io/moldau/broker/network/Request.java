@@ -134,7 +134,7 @@ public final class Request {
 
     /** Notes what the client says about its software; on the connection's loop. */
     public void identifyClient(String name, String version) {
-        connection.identify(Software.of(name, version));
+        connection.details().identify(Software.of(name, version));
     }
 
     /** Counts this request against the quotas of its client. */
@@ -183,6 +183,7 @@ public final class Request {
     void begin(ConnectionThrottle throttle) {
         times.begunNs = connection.nowNs();
         if (connection.authenticator().isAuthenticated()) {
+            connection.details().onRequest(header);
             quotas = throttle.begin(identity().principal(), header, frameBytes);
         }
     }
@@ -200,7 +201,11 @@ public final class Request {
         long sentNs = connection.nowNs();
         ListenerMetrics metrics = connection.metrics();
         metrics.countRequest(frameBytes);
-        metrics.deprecated().count(header.apiKey(), header.apiVersion(), connection.software());
+        metrics.deprecated()
+                .count(
+                        header.apiKey(),
+                        header.apiVersion(),
+                        connection.details().software());
         times.recordIn(metrics.of(header.apiKey()), this, sentNs);
         if (variant != null) {
             times.recordIn(metrics.of(variant), this, sentNs);

@@ -6,6 +6,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.Acceptor;
 import io.moldau.protocol.transport.Admission;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,6 +167,17 @@ public final class SocketServer {
             throw new IllegalArgumentException("no listener " + listener);
         }
         return found.port();
+    }
+
+    /** Describes the open connections, each on its loop; {@code done} runs on {@code replyLoop}. Any thread. */
+    public void describeConnections(Loop replyLoop, Consumer<List<ConnectionStatus>> done) {
+        Gather.each(
+                replyLoop,
+                List.copyOf(connections.values()),
+                (connection, described) -> connection
+                        .loop()
+                        .execute(() -> described.accept(connection.details().status(connection))),
+                done);
     }
 
     /** The number of open connections. */

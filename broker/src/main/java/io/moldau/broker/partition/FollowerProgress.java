@@ -81,6 +81,11 @@ final class FollowerProgress {
         return endOffset >= leaderEnd || nowMs - caughtUpMs <= maxLagMs;
     }
 
+    /** The time since it last had all records of the leader; 0 if it has them now. */
+    long behindMs(long leaderEnd, long nowMs) {
+        return endOffset >= leaderEnd ? 0 : nowMs - caughtUpMs;
+    }
+
     @Override
     public String toString() {
         return endOffset == UNKNOWN ? "an unknown offset" : "offset " + endOffset;

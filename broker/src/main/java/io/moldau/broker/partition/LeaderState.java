@@ -69,6 +69,10 @@ final class LeaderState {
         return isr.maximal();
     }
 
+    Map<Integer, FollowerProgress> followers() {
+        return followers;
+    }
+
     boolean hasFollowers() {
         return !followers.isEmpty();
     }

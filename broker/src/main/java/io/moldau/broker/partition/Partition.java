@@ -101,6 +101,11 @@ public final class Partition {
         return role() instanceof Follower ? followerLog.lag() : 0;
     }
 
+    /** The progress of the followers; empty unless this replica leads. */
+    public List<FollowerStatus> followers() {
+        return leadership == null ? List.of() : FollowerStatus.of(leadership, log, ports.nowMs());
+    }
+
     /** Applies a changed topic configuration. */
     void configure(TopicConfig config) {
         log.configure(config);

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** The one list of a broker's relations. Any thread. */
@@ -18,6 +19,12 @@ public final class Catalog {
      */
     public void register(Supplier<List<Source<?>>> provider) {
         providers.add(provider);
+    }
+
+    /** Adds relations that never change, ahead of the others. The first lookup calls the provider. */
+    public void registerFixed(Supplier<List<Source<?>>> provider) {
+        AtomicReference<List<Source<?>>> known = new AtomicReference<>(List.of());
+        providers.add(0, () -> known.updateAndGet(sources -> sources.isEmpty() ? provider.get() : sources));
     }
 
     /** The sources by the names of their relations, in the order of registration; the first of a name counts. */

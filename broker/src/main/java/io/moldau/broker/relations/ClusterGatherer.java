@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Gathers relations from this broker and, on the inter-broker listener, from the others. Owned by the controller loop. */
+/** Gathers relations from this broker and, on the inter-broker listener, from the others. On the controller loop. */
 public final class ClusterGatherer implements Gatherer {
     private static final int MAX_IDLE_MS = 60_000;
     private static final int BACKOFF_MS = 100;

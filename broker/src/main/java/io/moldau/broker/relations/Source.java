@@ -3,6 +3,8 @@ package io.moldau.broker.relations;
 import io.moldau.broker.acl.Permission;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +33,7 @@ public record Source<T>(View<T> view, Scope scope, List<Permission> permissions,
         /**
          * Begins on the controller loop.
          *
-         * @return completes on any thread; a background thread iterates once, and may block. The message of a failure tells
+         * @return completes on any thread; a background thread iterates once, and may block. A failure tells
          *     the user why the rows are missing
          */
         CompletableFuture<? extends Iterable<T>> begin();
@@ -40,6 +42,22 @@ public record Source<T>(View<T> view, Scope scope, List<Permission> permissions,
     /** A source that needs no further permission. */
     public Source(View<T> view, Scope scope, Capture<T> capture) {
         this(view, scope, List.of(), capture);
+    }
+
+    /**
+     * A source whose items follow from captured state.
+     *
+     * @param state as {@link Capture#begin}
+     * @param items runs on a background thread
+     */
+    public static <S, T> Source<T> derived(
+            View<T> view, Scope scope, Supplier<CompletableFuture<S>> state, Function<S, Stream<T>> items) {
+        return new Source<>(
+                view,
+                scope,
+                () -> state.get()
+                        .<Iterable<T>>thenApply(
+                                captured -> () -> items.apply(captured).iterator()));
     }
 
     /** This source, for clients with a further permission only. */

@@ -69,7 +69,7 @@ public final class View<T> {
         return with(new Column(name, ColumnType.BOOLEAN, meaning), getter);
     }
 
-    /** Adds a column of times, in milliseconds since the epoch; a negative time and {@link Long#MAX_VALUE} become null. */
+    /** Adds a column of times, in milliseconds since the epoch; negative ones and {@link Long#MAX_VALUE} are null. */
     public View<T> timestamp(String name, String meaning, Getter<T, Long> getter) {
         return with(new Column(name, ColumnType.TIMESTAMP, meaning), item -> {
             Long ms = getter.get(item);

@@ -41,6 +41,9 @@ public record ReplicaRow(
         long openSinceMs,
         boolean isDamaged) {
 
+    /** Stands for the leader where its id does not matter. */
+    private static final int ANY_BROKER = 0;
+
     /** Describes a replica; on its loop. */
     static ReplicaRow of(Partition partition) {
         Log log = partition.log();
@@ -84,20 +87,21 @@ public record ReplicaRow(
 
     /** Whether replicas are missing in the ISR. */
     public boolean isUnderReplicated() {
-        return isr().size() < replicas().size();
+        return asPartition(ANY_BROKER).isUnderReplicated();
     }
 
     /** Whether too few replicas are in sync for producers with acks=all. */
     public boolean isUnderMinIsr() {
-        return isr().size() < requiredInSync();
+        return asPartition(ANY_BROKER).isUnderMinIsr();
     }
 
     /** Whether the loss of one more in-sync replica would stop producers with acks=all. */
     public boolean isAtMinIsr() {
-        return isLeader() && isr().size() == requiredInSync();
+        return isLeader() && isr().size() == asPartition(ANY_BROKER).minIsr();
     }
 
-    private int requiredInSync() {
-        return Math.min(minInSyncReplicas, replicas().size());
+    /** The partition as its leader knows it, which is the broker of this replica. */
+    public PartitionRow asPartition(int leader) {
+        return new PartitionRow(partition, topicId, leader, role.leaderEpoch(), replicas(), isr(), minInSyncReplicas);
     }
 }

@@ -5,15 +5,12 @@ import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCounts;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.log.store.LogStore;
-import io.moldau.broker.partition.Partition;
-import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +33,6 @@ public final class Snapshots {
 
     /** The maximum age of a cached snapshot. */
     private static final long MAX_AGE_MS = 1_000;
-
-    /** How many replicas a loop describes before it does something else. */
-    private static final int ROWS_AT_ONCE = 100;
 
     /** The longest wait of a blocking reader. */
     private static final long MAX_WAIT_MS = 2_000;
@@ -119,11 +113,11 @@ public final class Snapshots {
     }
 
     private void take(Consumer<BrokerSnapshot> callback) {
-        Gather.each(
+        ReplicaScan.run(
+                partitions,
+                partition -> List.of(ReplicaRow.of(partition)),
                 controllerLoop,
-                partitions.shards(),
-                Snapshots::describe,
-                (List<List<ReplicaRow>> replicas) -> groups.queryAll(
+                replicas -> groups.queryAll(
                         controllerLoop,
                         (GroupShard shard, Consumer<GroupCounts> done) -> done.accept(shard.count()),
                         (counts, loading) -> Gather.each(
@@ -143,27 +137,9 @@ public final class Snapshots {
                                         cluster.get())))));
     }
 
-    private static Map<TopicPartition, ReplicaRow> byPartition(List<List<ReplicaRow>> shards) {
+    private static Map<TopicPartition, ReplicaRow> byPartition(List<ReplicaRow> replicas) {
         Map<TopicPartition, ReplicaRow> rows = new HashMap<>();
-        shards.forEach(shard -> shard.forEach(row -> rows.put(row.partition(), row)));
+        replicas.forEach(row -> rows.put(row.partition(), row));
         return rows;
-    }
-
-    private static void describe(PartitionShard shard, Consumer<List<ReplicaRow>> done) {
-        shard.loop().execute(() -> describe(shard, List.copyOf(shard.partitions()), new ArrayList<>(), done));
-    }
-
-    /** Describes the next replicas; requests that arrive meanwhile run before the remaining replicas. */
-    private static void describe(
-            PartitionShard shard, List<Partition> all, List<ReplicaRow> rows, Consumer<List<ReplicaRow>> done) {
-        int end = Math.min(all.size(), rows.size() + ROWS_AT_ONCE);
-        for (int i = rows.size(); i < end; i++) {
-            rows.add(ReplicaRow.of(all.get(i)));
-        }
-        if (end == all.size()) {
-            done.accept(rows);
-        } else {
-            shard.loop().execute(() -> describe(shard, all, rows, done));
-        }
     }
 }

@@ -1,4 +1,4 @@
-package io.moldau.admin;
+package io.moldau.broker.group;
 
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ConsumerProtocolAssignment;
@@ -11,9 +11,10 @@ import java.util.List;
  * Decodes a consumer's assignment. To the coordinator an assignment is opaque, but all of Kafka's clients encode it
  * alike.
  */
-final class ConsumerAssignment {
+public final class ConsumerAssignment {
 
-    static final String PROTOCOL_TYPE = "consumer";
+    /** The protocol type of groups of consumers. */
+    public static final String PROTOCOL_TYPE = Subscriptions.CONSUMER;
 
     /** Later versions only append fields. */
     private static final int HIGHEST_VERSION = 3;
@@ -23,7 +24,7 @@ final class ConsumerAssignment {
     /**
      * The partitions, in order; none for bytes that are not an assignment, such as those of a member that has none yet.
      */
-    static List<TopicPartition> read(byte[] assignment) {
+    public static List<TopicPartition> read(byte[] assignment) {
         WireReader in = new WireReader(Unpooled.wrappedBuffer(assignment));
         try {
             int version = Math.min(in.readInt16(), HIGHEST_VERSION);

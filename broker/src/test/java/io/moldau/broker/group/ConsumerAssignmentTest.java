@@ -1,4 +1,4 @@
-package io.moldau.admin;
+package io.moldau.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
