@@ -41,6 +41,7 @@
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pcollections.version>4.0.2</pcollections.version>
+    <microraft.version>0.9</microraft.version>
     <jackson.version>2.22.4</jackson.version>
     <metrics.version>4.2.40</metrics.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -143,6 +144,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
+      <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>

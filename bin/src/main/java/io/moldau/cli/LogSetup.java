@@ -94,6 +94,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         for (String library : new String[] {"org.apache.zookeeper", "org.apache.curator", "io.netty", "net.openhft"}) {
             context.getLogger(library).setLevel(Level.WARN);
         }
+        // It warns of each step of an election; the quorum logs the results.
+        context.getLogger("io.microraft").setLevel(Level.ERROR);
         // It warns that a connection limit is off, which an embedded server does not need.
         context.getLogger("org.apache.zookeeper.server.ServerCnxnFactory").setLevel(Level.ERROR);
     }

@@ -173,8 +173,10 @@ final class CoreRules {
     }
 
     private static boolean isSystemCall(JavaAccess<?> access) {
-        return SYSTEM_CALLS
-                .getOrDefault(access.getTargetOwner().getName(), Set.of())
-                .contains(access.getTarget().getName());
+        boolean isSeeded = access.getTarget().getFullName().equals("java.util.Random.<init>(long)");
+        return !isSeeded
+                && SYSTEM_CALLS
+                        .getOrDefault(access.getTargetOwner().getName(), Set.of())
+                        .contains(access.getTarget().getName());
     }
 }

@@ -26,7 +26,26 @@ public interface Consensus {
 
         /** The result of {@link #isLeader}, {@link #term} or {@link #members} has changed. */
         void onChange();
+
+        /** The engine has applied the removal of its own member, and has stopped. */
+        void onRemoved();
     }
+
+    /**
+     * What an engine starts with.
+     *
+     * @param first the members before the first entry
+     * @param stored what {@code storage} holds
+     * @param machine in its initial state
+     */
+    record Setup(
+            QuorumContext context,
+            Member self,
+            Members first,
+            RaftStorage.Stored stored,
+            StorageWriter storage,
+            StateMachine machine,
+            Listener listener) {}
 
     /** One step of a membership change. */
     enum Change {
@@ -35,19 +54,25 @@ public interface Consensus {
         REMOVE
     }
 
-    /** Appends a command, which is not empty, if this member leads. It may be lost: the proposer watches the state machine. */
+    /**
+     * Appends a command, which is not empty, if this member leads. It may be lost: the proposer watches the state
+     * machine.
+     */
     void propose(byte[] command);
 
     /**
-     * Runs {@code current} when the state machine has every command that was committed before this call. It never runs if
-     * this member does not lead, or loses the lead first.
+     * Runs {@code current} when the state machine has every command that was committed before this call. It never runs
+     * if this member does not lead, or loses the lead first.
      */
     void read(Runnable current);
 
     /** The committed members. */
     Members members();
 
-    /** Proposes a change of {@link #members}. It is dropped while another is uncommitted, and may be lost like a command. */
+    /**
+     * Proposes a change of {@link #members}. It is dropped while another is uncommitted, and may be lost like a
+     * command.
+     */
     void change(Change change, Member member);
 
     /** Whether this member leads, and has committed an entry of its term. */
@@ -60,11 +85,7 @@ public interface Consensus {
     /** The last index that a member is known to have; for the leader. */
     long matchIndex(Member member);
 
-    /**
-     * Handles a message of another member.
-     *
-     * @throws InvalidFrameException if it is malformed
-     */
+    /** Handles a message of another member, and drops a malformed one. */
     void receive(Member from, byte[] message);
 
     /** A hint that messages reach a member again. */

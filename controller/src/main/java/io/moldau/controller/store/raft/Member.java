@@ -2,6 +2,8 @@ package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.protocol.wire.WireReader;
+import io.moldau.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,17 @@ import org.jspecify.annotations.Nullable;
  * @param address of its inter-broker listener; may change, and does not count for equality
  */
 public record Member(int id, Uuid directoryId, HostPort address) {
+    public static Member read(WireReader in) {
+        return new Member(in.readInt32(), in.readUuid(), new HostPort(Codec.string(in), in.readUint16()));
+    }
+
+    public void write(WireWriter out) {
+        out.writeInt32(id);
+        out.writeUuid(directoryId);
+        out.writeCompactString(address.host());
+        out.writeUint16(address.port());
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Member member && id == member.id && directoryId.equals(member.directoryId);

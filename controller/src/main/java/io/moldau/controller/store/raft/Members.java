@@ -1,5 +1,7 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.wire.WireReader;
+import io.moldau.protocol.wire.WireWriter;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,6 +14,16 @@ import java.util.stream.Stream;
 public record Members(long index, List<Member> voters, List<Member> learners) {
     /** Of a quorum that is not known yet. */
     static final Members NONE = new Members(-1, List.of(), List.of());
+
+    public static Members read(WireReader in) {
+        return new Members(in.readInt64(), Codec.list(in, Member::read), Codec.list(in, Member::read));
+    }
+
+    public void write(WireWriter out) {
+        out.writeInt64(index);
+        out.writeList(voters, Member::write);
+        out.writeList(learners, Member::write);
+    }
 
     /** The voters, then the learners. */
     public List<Member> all() {

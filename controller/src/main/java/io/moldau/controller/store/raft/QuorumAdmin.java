@@ -11,8 +11,8 @@ public interface QuorumAdmin {
     CompletableFuture<QuorumStatus> describe();
 
     /**
-     * Makes a running broker a voter, once it has copied the log. A voter of the same id that has lost its disk is replaced.
-     * The voters reach the broker at its advertised inter-broker listener.
+     * Makes a running broker a voter, once it has copied the log. A voter of the same id that has lost its disk is
+     * replaced. The voters reach the broker at its advertised inter-broker listener.
      */
     CompletableFuture<QuorumStatus> addVoter(int brokerId);
 

@@ -1,0 +1,87 @@
+package io.moldau.controller.store.raft;
+
+import io.moldau.config.HostPort;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The other brokers as this one hears them: who is there, at which address, and who leads. On the store's loop. */
+final class Peers {
+    /** A broker that is silent for this long is forgotten. */
+    private static final long FORGET_MS = 5_000;
+
+    /** A broker with its last announcement. */
+    record Peer(Member member, QuorumMessage.Announce announced, long heardMs) {}
+
+    private final QuorumContext context;
+    private final Map<HostPort, Peer> peers = new LinkedHashMap<>();
+    /** When each address last refused a connection, unless a message has come from it since. */
+    private final Map<HostPort, Long> refused = new HashMap<>();
+
+    Peers(QuorumContext context) {
+        this.context = context;
+    }
+
+    void onAnnounce(Member from, QuorumMessage.Announce announced) {
+        peers.values().removeIf(peer -> peer.member().equals(from));
+        peers.put(from.address(), new Peer(from, announced, context.clock().monotonicMs()));
+    }
+
+    void onAlive(HostPort address) {
+        refused.remove(address);
+    }
+
+    void onRefused(HostPort address) {
+        peers.remove(address);
+        refused.put(address, context.clock().monotonicMs());
+    }
+
+    boolean refuses(HostPort address) {
+        return refused.containsKey(address);
+    }
+
+    void forgetSilent() {
+        long limitMs = context.clock().monotonicMs() - FORGET_MS;
+        peers.values().removeIf(peer -> peer.heardMs() < limitMs);
+        refused.values().removeIf(refusedMs -> refusedMs < limitMs);
+    }
+
+    Stream<Peer> all() {
+        return peers.values().stream();
+    }
+
+    Optional<Peer> find(Member member) {
+        return all().filter(peer -> peer.member().equals(member)).findFirst();
+    }
+
+    /** The member with the address that it announces, which may be newer than the one in the log. */
+    Member current(Member member) {
+        return find(member).map(Peer::member).orElse(member);
+    }
+
+    Optional<Peer> leader() {
+        return all().filter(peer -> peer.announced().leads())
+                .max(Comparator.comparingInt(peer -> peer.announced().term()));
+    }
+
+    /**
+     * The voters of a new quorum, if this broker is to form it: it has the lowest id, and every configured voter is
+     * blank. A majority would not do: a voter that has lost its disk and one that never ran would form a second quorum.
+     */
+    Optional<Members> firstVoters(Member self) {
+        Map<Integer, Member> blank = new TreeMap<>();
+        all().filter(peer -> peer.announced().first().voters().isEmpty())
+                .forEach(peer -> blank.put(peer.member().id(), peer.member()));
+        blank.put(self.id(), self);
+        blank.keySet().retainAll(context.voters().keySet());
+        return blank.size() == context.voters().size() && self.id() == Collections.min(blank.keySet())
+                ? Optional.of(new Members(0, List.copyOf(blank.values()), List.of()))
+                : Optional.empty();
+    }
+}

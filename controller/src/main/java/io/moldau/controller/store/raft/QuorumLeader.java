@@ -1,0 +1,179 @@
+package io.moldau.controller.store.raft;
+
+import io.moldau.config.HostPort;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the leader does for all brokers during one term: appends their commands, confirms their reads, keeps the leases
+ * of their sessions, and feeds the observers. Leases are not replicated: a new leader grants each session a whole
+ * timeout. On the store's loop.
+ */
+final class QuorumLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumLeader.class);
+
+    private final QuorumContext context;
+    private final Consensus consensus;
+    private final int term;
+    private final StoreState state;
+    private final Peers peers;
+    private final BiConsumer<HostPort, QuorumMessage> send;
+    /** By session id. */
+    private final Map<Long, Long> silentMs = new HashMap<>();
+    /** The sessions whose end was proposed since the last tick. */
+    private final Set<Long> ending = new HashSet<>();
+    /** The index of each observer's state. */
+    private final Map<Member, Long> observed = new HashMap<>();
+    /** The observers that wait for the next command. */
+    private final Set<Member> parked = new LinkedHashSet<>();
+
+    QuorumLeader(
+            QuorumContext context,
+            Consensus consensus,
+            StoreState state,
+            Peers peers,
+            BiConsumer<HostPort, QuorumMessage> send) {
+        this.context = context;
+        this.consensus = consensus;
+        this.term = consensus.term();
+        this.state = state;
+        this.peers = peers;
+        this.send = send;
+    }
+
+    int term() {
+        return term;
+    }
+
+    void handle(Member from, QuorumMessage message) {
+        if (message instanceof QuorumMessage.Propose propose) {
+            propose(propose.command());
+        } else if (message instanceof QuorumMessage.Heartbeat heartbeat) {
+            onHeartbeat(from, heartbeat);
+        } else if (message instanceof QuorumMessage.Fetch fetch) {
+            observed.put(from, fetch.index());
+            parked.add(from);
+            feedObservers();
+        } else if (message instanceof QuorumMessage.Describe describe) {
+            consensus.read(() -> send.accept(
+                    from.address(), new QuorumMessage.Description(describe.nonce(), consensus.members(), status())));
+        } else if (message instanceof QuorumMessage.ChangeMembers change
+                && change.membersIndex() == consensus.members().index()
+                && !mayBeRemoved(change)) {
+            consensus.change(change.change(), change.member());
+        }
+    }
+
+    /**
+     * An observer that does not know the latest members may have missed its own removal, and must not return as it is.
+     */
+    private boolean mayBeRemoved(QuorumMessage.ChangeMembers change) {
+        return change.change() == Consensus.Change.ADD_LEARNER
+                && peers.find(change.member())
+                        .filter(peer -> peer.announced().members().index() == change.membersIndex())
+                        .isEmpty();
+    }
+
+    private void propose(Command command) {
+        consensus.propose(StoreState.entry(command, context.clock().wallMs()));
+    }
+
+    private void onHeartbeat(Member from, QuorumMessage.Heartbeat heartbeat) {
+        silentMs.remove(heartbeat.sessionId());
+        endSessions(
+                "its address has a newer session",
+                session -> session.id() < heartbeat.sessionId()
+                        && session.opened().owner().address().equals(from.address()));
+        consensus.read(() -> send.accept(from.address(), new QuorumMessage.ReadIndex(heartbeat, state.index())));
+    }
+
+    void tick() {
+        ending.clear();
+        silentMs.keySet().removeIf(id -> state.session(id) == null);
+        state.sessions().forEach(session -> silentMs.merge(session.id(), (long) context.tickMs(), Long::sum));
+        endSessions(
+                "its lease has expired",
+                session -> silentMs.getOrDefault(session.id(), 0L)
+                        > session.opened().timeoutMs());
+        observed.keySet().removeIf(member -> peers.find(member).isEmpty());
+        parked.retainAll(observed.keySet());
+    }
+
+    /** A wrong guess is safe: the owner's later commits fail, and it begins another session. */
+    void endSessionsOfDeadBrokers() {
+        endSessions(
+                "it refuses connections",
+                session -> peers.refuses(session.opened().owner().address()));
+    }
+
+    private void endSessions(String reason, Predicate<StoreState.Session> isOver) {
+        for (StoreState.Session session : state.sessions()) {
+            if (isOver.test(session) && ending.add(session.id())) {
+                LOG.info(
+                        "ends session {} of broker {}: {}",
+                        session.id(),
+                        session.opened().owner(),
+                        reason);
+                propose(new Command.Close(session.id()));
+            }
+        }
+    }
+
+    void feedObservers() {
+        for (Member observer : List.copyOf(parked)) {
+            long index = observed.getOrDefault(observer, 0L);
+            if (index < state.index()) {
+                parked.remove(observer);
+                List<StoreState.Applied> entries = state.since(index);
+                send.accept(
+                        observer.address(),
+                        entries.isEmpty()
+                                ? new QuorumMessage.Snapshot(state.index(), state.snapshot())
+                                : new QuorumMessage.Entries(index, entries));
+            }
+        }
+    }
+
+    private QuorumStatus status() {
+        Members members = consensus.members();
+        Stream<Member> observers = Stream.concat(
+                        members.learners().stream(), peers.all().map(Peers.Peer::member))
+                .distinct()
+                .filter(member -> !members.voters().contains(member));
+        return new QuorumStatus(
+                context.brokerId(),
+                term,
+                consensus.commitIndex(),
+                progress(members.voters().stream()),
+                progress(observers));
+    }
+
+    private List<QuorumStatus.Progress> progress(Stream<Member> members) {
+        long nowMs = context.clock().monotonicMs();
+        return members.sorted(Comparator.comparingInt(Member::id))
+                .map(member -> new QuorumStatus.Progress(
+                        peers.current(member),
+                        matchIndex(member),
+                        peers.find(member).map(peer -> nowMs - peer.heardMs()).orElse(-1L)))
+                .toList();
+    }
+
+    private long matchIndex(Member member) {
+        if (consensus.members().all().contains(member)) {
+            return consensus.matchIndex(member);
+        }
+        // Observers do not get the engine's own entries, and do not lag by them.
+        long index = observed.getOrDefault(member, 0L);
+        return index == state.index() ? consensus.commitIndex() : index;
+    }
+}

@@ -1,0 +1,81 @@
+package io.moldau.controller.store.raft;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the blocking {@link RaftStorage} in the background, one call at a time and in order. A failure ends the
+ * process: a member that cannot remember must not take part. On the store's loop.
+ */
+public final class StorageWriter {
+    private final QuorumContext context;
+    /** The first one is running. */
+    private final Queue<Runnable> calls = new ArrayDeque<>();
+
+    /** Belongs to the running call. */
+    private @Nullable RaftStorage storage;
+
+    StorageWriter(QuorumContext context) {
+        this.context = context;
+    }
+
+    /** Reads what is stored, including all earlier writes. */
+    void open(Consumer<RaftStorage.Stored> done) {
+        call(
+                () -> {
+                    closeStorage();
+                    storage = context.storage().get();
+                    return storage.open();
+                },
+                done);
+    }
+
+    /** Writes all changes or none, and runs {@code durable} after the fsync. */
+    public void write(List<RaftStorage.Change> changes, Runnable durable) {
+        call(
+                () -> {
+                    Objects.requireNonNull(storage).write(changes);
+                    return true;
+                },
+                written -> durable.run());
+    }
+
+    void close(Runnable done) {
+        call(
+                () -> {
+                    closeStorage();
+                    return true;
+                },
+                closed -> done.run());
+    }
+
+    private void closeStorage() throws IOException {
+        if (storage != null) {
+            storage.close();
+            storage = null;
+        }
+    }
+
+    private <T> void call(Callable<T> work, Consumer<T> done) {
+        calls.add(() -> context.background().run(work, context.loop(), (result, error) -> {
+            if (result == null) {
+                context.exit().accept("the log of the quorum cannot be used: " + error);
+                return;
+            }
+            calls.remove();
+            if (!calls.isEmpty()) {
+                calls.element().run();
+            }
+            done.accept(result);
+        }));
+        if (calls.size() == 1) {
+            calls.element().run();
+        }
+    }
+}

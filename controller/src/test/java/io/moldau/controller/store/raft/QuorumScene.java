@@ -1,0 +1,183 @@
+package io.moldau.controller.store.raft;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.moldau.config.HostPort;
+import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.SessionEvent;
+import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.ManualLoop;
+import io.moldau.protocol.runtime.ManualScheduler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The quorum's parts of some brokers on one loop, in virtual time. Brokers 1 to 3 are the first voters. */
+final class QuorumScene {
+    static final int SESSION_TIMEOUT_MS = 6_000;
+    static final int SNAPSHOT_ENTRIES = 20;
+
+    final ManualScheduler scheduler = new ManualScheduler();
+    final ManualLoop loop = scheduler.loop("store");
+    /** Brokers that neither send nor receive. */
+    final Set<Integer> isolated = new HashSet<>();
+    /** Brokers that send, and receive nothing. */
+    final Set<Integer> deaf = new HashSet<>();
+
+    long fsyncMs = 1;
+
+    private final Random random = new Random(1);
+    private final Map<Integer, Running> running = new TreeMap<>();
+    private final Map<Integer, MemoryStorage> disks = new HashMap<>();
+
+    /** Starts brokers and waits for their sessions. */
+    void start(int... ids) {
+        launch(ids);
+        await(() -> IntStream.of(ids).allMatch(id -> store(id).sessionId() != 0));
+    }
+
+    void launch(int... ids) {
+        for (int id : ids) {
+            Running broker = new Running(id);
+            running.put(id, broker);
+            loop.call(() -> {
+                broker.quorum.start();
+                broker.quorum.store().start(broker.events::add);
+            });
+        }
+    }
+
+    void kill(int id) {
+        loop.call(quorum(id)::close);
+        running.remove(id);
+        running.values().forEach(other -> other.send(address(id), new byte[0]));
+    }
+
+    void wipe(int id) {
+        disks.remove(id);
+    }
+
+    Quorum quorum(int id) {
+        return Objects.requireNonNull(running.get(id)).quorum;
+    }
+
+    MetadataStore store(int id) {
+        return quorum(id).store();
+    }
+
+    List<SessionEvent> events(int id) {
+        return Objects.requireNonNull(running.get(id)).events;
+    }
+
+    void await(BooleanSupplier condition) {
+        scheduler.advanceUntil(condition, 60_000);
+    }
+
+    private static HostPort address(int id) {
+        return new HostPort("broker", id);
+    }
+
+    private final class Running implements QuorumNetwork, Background {
+        private final int id;
+        private final Quorum quorum;
+        private final List<SessionEvent> events = new ArrayList<>();
+        private Consumer<HostPort> onRefused = address -> {};
+
+        Running(int id) {
+            this.id = id;
+            MemoryStorage disk = disks.computeIfAbsent(id, blank -> new MemoryStorage());
+            this.quorum = new Quorum(
+                    new QuorumContext(
+                            id,
+                            address(id),
+                            Map.of(1, address(1), 2, address(2), 3, address(3)),
+                            SESSION_TIMEOUT_MS,
+                            SNAPSHOT_ENTRIES,
+                            100,
+                            loop,
+                            this,
+                            scheduler.clock(),
+                            random,
+                            () -> disk,
+                            this,
+                            reason -> loop.execute(() -> {
+                                throw new AssertionError(reason);
+                            })),
+                    MicroRaftConsensus::new);
+        }
+
+        @Override
+        public void start(QuorumNetwork.Listener listener) {
+            onRefused = listener::onRefused;
+        }
+
+        @Override
+        public void send(HostPort address, byte[] message) {
+            int to = address.port();
+            loop.schedule(1, () -> {
+                if (!running.containsKey(to)) {
+                    onRefused.accept(address);
+                } else if (!isolated.contains(id) && !isolated.contains(to) && !deaf.contains(to)) {
+                    quorum(to).receive(message);
+                }
+            });
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public <T> void run(Callable<T> work, Loop replyTo, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+            loop.schedule(fsyncMs, () -> done.accept(assertDoesNotThrow(work::call), null));
+        }
+    }
+
+    private static final class MemoryStorage implements RaftStorage {
+        private final List<RaftStorage.Entry> entries = new ArrayList<>();
+        private byte[] identity = {};
+        private RaftStorage.Vote vote = new RaftStorage.Vote(0, RaftStorage.Vote.NOBODY);
+        private RaftStorage.@Nullable Snapshot snapshot;
+
+        @Override
+        public RaftStorage.Stored open() {
+            return new RaftStorage.Stored(identity, vote, snapshot, List.copyOf(entries));
+        }
+
+        @Override
+        public void write(List<? extends RaftStorage.Change> changes) {
+            for (RaftStorage.Change change : changes) {
+                if (change instanceof RaftStorage.Identity next) {
+                    identity = next.data();
+                } else if (change instanceof RaftStorage.Vote next) {
+                    vote = next;
+                } else if (change instanceof RaftStorage.Entry next) {
+                    entries.add(next);
+                } else if (change instanceof RaftStorage.Truncation cut) {
+                    entries.removeIf(entry -> entry.index() >= cut.fromIndex());
+                } else if (change instanceof RaftStorage.Snapshot next) {
+                    boolean matches = entries.stream()
+                            .anyMatch(entry -> entry.index() == next.index() && entry.term() == next.term());
+                    entries.removeIf(entry -> !matches || entry.index() <= next.index());
+                    snapshot = next;
+                }
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+}
