@@ -3,10 +3,12 @@ package io.moldau.controller.membership;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreLayout;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,6 +47,7 @@ public final class BrokerLifecycle {
     private @Nullable Consumer<Outcome<String>> onClusterId;
 
     private Consumer<String> onDenied = reason -> {};
+    private @Nullable Consumer<String> onWrongStore;
     private @Nullable Member member;
 
     /** Counts the beginnings and ends of sessions: a step of an earlier session is not continued. */
@@ -67,6 +70,14 @@ public final class BrokerLifecycle {
      */
     public void listenToDenials(Consumer<String> listener) {
         onDenied = listener;
+    }
+
+    /**
+     * For a broker with one store: reports when a migration has taken the state of the cluster from that store, or has yet
+     * to bring it. The broker must then stop. On the loop, before {@link #start}.
+     */
+    public void listenToMigrations(Consumer<String> listener) {
+        onWrongStore = listener;
     }
 
     /**
@@ -139,11 +150,35 @@ public final class BrokerLifecycle {
         if (event instanceof SessionEvent.Established) {
             session++;
             unread.addAll(feeds);
-            prepare(session);
+            int current = session;
+            checkStore(current, () -> prepare(current));
         } else if (event instanceof SessionEvent.Lost) {
             session++;
             unread.addAll(feeds);
         }
+    }
+
+    /** Runs {@code next} if the cluster uses this store, and checks that again after each change. */
+    private void checkStore(int current, Runnable next) {
+        Consumer<String> listener = onWrongStore;
+        if (listener == null) {
+            next.run();
+            return;
+        }
+        store.read(StorePaths.MIGRATION, () -> checkStore(current, () -> {}), read -> {
+            Outcome<MigrationNode.Phase> phase = read.map(node ->
+                    node.map(MigrationNode::decode).map(MigrationNode::phase).orElse(MigrationNode.Phase.ACTIVE));
+            afterStep(current, phase, () -> checkStore(current, next), () -> {
+                if (phase.value().isUsable()) {
+                    next.run();
+                } else {
+                    listener.accept(
+                            "the cluster does not use this broker's metadata store, which moldau migrate has marked as "
+                                    + phase.value()
+                                    + ": set zookeeper.connect and quorum.voters as on the other brokers");
+                }
+            });
+        });
     }
 
     private void prepare(int current) {

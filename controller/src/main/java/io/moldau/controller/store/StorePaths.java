@@ -27,10 +27,13 @@ public final class StorePaths {
     public static final String TOKENS = TOKEN_ROOT + "/tokens";
     public static final String TOKEN_CHANGES = TOKEN_ROOT + "/token_changes";
 
+    /** Kafka has no such node: its {@code /migration} concerns KRaft. */
+    public static final String MIGRATION = "/moldau_migration";
+
     private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,8}");
 
     /** Every node that must exist before all others, parents first. */
-    static final List<String> PERSISTENT = List.of(
+    public static final List<String> PERSISTENT = List.of(
             CONSUMERS,
             "/cluster",
             "/brokers",

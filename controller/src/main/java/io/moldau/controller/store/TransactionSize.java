@@ -9,7 +9,9 @@ import java.util.List;
  */
 public final class TransactionSize {
 
-    static final int MAX_OPS = 1_000;
+    /** The most operations in one transaction. */
+    public static final int MAX_OPS = 1_000;
+
     static final int MAX_BYTES = 512 * 1024;
 
     private TransactionSize() {}
