@@ -59,6 +59,9 @@ public interface Admin extends AutoCloseable {
     /** The cluster's delegation tokens; usable until this client is closed. */
     TokenAdmin tokens();
 
+    /** The store of the cluster's metadata; usable until this client is closed. */
+    MetadataAdmin metadataStore();
+
     /** The cluster's coordinators; usable until this client is closed. */
     CoordinatorAdmin coordinators();
 

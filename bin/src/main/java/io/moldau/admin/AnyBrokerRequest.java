@@ -29,6 +29,7 @@ final class AnyBrokerRequest<R extends ApiMessage> {
             ApiKey.DESCRIBE_BROKER,
             ApiKey.DESCRIBE_CONFIGS,
             ApiKey.DESCRIBE_CLIENT_QUOTAS,
+            ApiKey.DESCRIBE_QUORUM,
             ApiKey.DESCRIBE_DELEGATION_TOKEN,
             ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS);
 

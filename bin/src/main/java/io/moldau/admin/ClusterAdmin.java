@@ -224,6 +224,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public MetadataAdmin metadataStore() {
+        return new ClusterMetadataStore(router);
+    }
+
+    @Override
     public CoordinatorAdmin coordinators() {
         return new ClusterCoordinators(router);
     }

@@ -7,6 +7,9 @@ import io.moldau.cli.acl.AclCheck;
 import io.moldau.cli.acl.AclList;
 import io.moldau.cli.acl.AclRemove;
 import io.moldau.cli.cluster.ClusterStatus;
+import io.moldau.cli.cluster.Migrate;
+import io.moldau.cli.cluster.QuorumAlter;
+import io.moldau.cli.cluster.QuorumDescribe;
 import io.moldau.cli.config.ConfigExplain;
 import io.moldau.cli.config.ConfigGet;
 import io.moldau.cli.config.ConfigReference;
@@ -33,6 +36,7 @@ import io.moldau.cli.kafka.KafkaDumpLog;
 import io.moldau.cli.kafka.KafkaGetOffsets;
 import io.moldau.cli.kafka.KafkaLeaderElection;
 import io.moldau.cli.kafka.KafkaLogDirs;
+import io.moldau.cli.kafka.KafkaMetadataQuorum;
 import io.moldau.cli.kafka.KafkaProducerPerfTest;
 import io.moldau.cli.kafka.KafkaReassignPartitions;
 import io.moldau.cli.kafka.KafkaReplicaVerification;
@@ -185,6 +189,16 @@ final class Commands {
                         "Say whether the cluster is healthy, and if not, what to do",
                         c -> new ClusterHealth(c, admins, InstantSource.system(), Pause::real))
                 .add(
+                        "quorum status",
+                        "Show the voters of a cluster without ZooKeeper",
+                        c -> new QuorumDescribe(c, admins))
+                .add("quorum add", "Make a broker a voter", c -> QuorumAlter.add(c, admins))
+                .add("quorum remove", "Make a voter an observer", c -> QuorumAlter.remove(c, admins))
+                .add(
+                        "migrate",
+                        "Move the metadata from ZooKeeper to a quorum, or back",
+                        c -> new Migrate(c, admins, Pause::real))
+                .add(
                         "doctor",
                         "Find what is wrong with a cluster, and what to do about it",
                         c -> new Doctor(c, admins, InstantSource.system(), Pause::real))
@@ -219,6 +233,7 @@ final class Commands {
                 .add("kafka-acls", "", c -> new KafkaAcls(c, admins))
                 .add("kafka-leader-election", "", c -> new KafkaLeaderElection(c, admins))
                 .add("kafka-log-dirs", "", c -> new KafkaLogDirs(c, admins))
+                .add("kafka-metadata-quorum", "", c -> new KafkaMetadataQuorum(c, admins, InstantSource.system()))
                 .add("kafka-reassign-partitions", "", c -> new KafkaReassignPartitions(c, admins))
                 .add("kafka-topics", "", c -> new KafkaTopics(c, admins))
                 .add("kafka-cluster", "", c -> new KafkaCluster(c, admins))

@@ -187,7 +187,7 @@ public final class BrokerHttp implements AutoCloseable {
     private Health.State state() {
         Broker current = broker;
         if (current == null) {
-            return new Health.State(null, List.of("the broker is connecting to ZooKeeper"), 0, 0);
+            return new Health.State(null, List.of("the broker is connecting to the metadata store"), 0, 0);
         }
         OpeningProgress progress = current.openingProgress();
         return new Health.State(current.id(), reasons(current, progress), progress.opened(), progress.logs());

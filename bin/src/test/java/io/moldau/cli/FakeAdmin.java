@@ -10,6 +10,7 @@ import io.moldau.admin.CoordinatorAdmin;
 import io.moldau.admin.CoordinatorDescription;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.LogAdmin;
+import io.moldau.admin.MetadataAdmin;
 import io.moldau.admin.NewTopic;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.PartitionAdmin;
@@ -44,6 +45,7 @@ public final class FakeAdmin implements Admin {
     public final FakeGroups groups = new FakeGroups();
     public final FakeTransactions transactions = new FakeTransactions();
     public final FakeUsers users = new FakeUsers();
+    public final FakeMetadataStore store = new FakeMetadataStore();
     public final FakeLogs logs = new FakeLogs();
     public final List<CoordinatorDescription> coordinators = new ArrayList<>();
     public final Map<Integer, Probe> probes = new TreeMap<>();
@@ -139,6 +141,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public UserAdmin users() {
         return users;
+    }
+
+    @Override
+    public MetadataAdmin metadataStore() {
+        return store;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AlterConfigsHandler;
 import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
+import io.moldau.broker.api.cluster.AlterQuorumHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.cluster.AwaitMetadata;
 import io.moldau.broker.api.cluster.ConfigChanges;
@@ -12,11 +13,14 @@ import io.moldau.broker.api.cluster.DeleteTopicsHandler;
 import io.moldau.broker.api.cluster.DescribeBrokerHandler;
 import io.moldau.broker.api.cluster.DescribeClusterHandler;
 import io.moldau.broker.api.cluster.DescribeConfigsHandler;
+import io.moldau.broker.api.cluster.DescribeQuorumHandler;
 import io.moldau.broker.api.cluster.ElectLeadersHandler;
 import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
 import io.moldau.broker.api.cluster.ListPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.Loggers;
 import io.moldau.broker.api.cluster.MetadataHandler;
+import io.moldau.broker.api.cluster.MigrateMetadataHandler;
+import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.ControllerForwarding;
@@ -95,6 +99,7 @@ record Handlers(
                         ofCluster(creation),
                         ofGroups(creation),
                         ofAcls(),
+                        ofQuorum(),
                         ofSecurity(),
                         transactions.handlers(partitions, creation),
                         relations.handlers(),
@@ -172,6 +177,14 @@ record Handlers(
 
     private <Q extends ApiMessage> ApiHandler<Q> awaitingMetadata(ApiHandler<Q> handler) {
         return new AwaitMetadata<>(handler, metadata);
+    }
+
+    private List<ApiHandler<?>> ofQuorum() {
+        QuorumCalls calls = new QuorumCalls(ports.controllerLoop(), null, null);
+        return List.of(
+                new DescribeQuorumHandler(calls, config.network().interBrokerListener(), ports.clock()),
+                new AlterQuorumHandler(calls),
+                new MigrateMetadataHandler(calls));
     }
 
     private List<ApiHandler<?>> ofAcls() {

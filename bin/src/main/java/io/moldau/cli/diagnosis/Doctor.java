@@ -70,6 +70,7 @@ public final class Doctor implements Callable<Integer> {
             DiskCheck.values(),
             GroupCheck.values(),
             ZooKeeperCheck.values(),
+            QuorumCheck.values(),
             MachineCheck.values()
         }) {
             all.addAll(List.of(checks));

@@ -18,6 +18,7 @@ import io.moldau.cli.Pause;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
 import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.PartitionLag;
 import java.time.Duration;
@@ -99,7 +100,8 @@ final class FactCollector {
         Map<Integer, Probe> probes = new TreeMap<>();
         pendingProbes.forEach((id, probe) -> probes.put(id, ClusterOptions.await(probe)));
         List<Integer> reachableBrokers = reachableBrokers(probes);
-        Map<TopicPartition, Reassignment> reassignments = cluster.controller() < 0
+        QuorumFacts quorum = awaitOr("the state of the quorum", quorum(), QuorumFacts.NONE);
+        Map<TopicPartition, Reassignment> reassignments = cluster.controller() < 0 || quorum.lacksLeader()
                 ? Map.of()
                 : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
         Map<String, Map<String, ConfigValue>> topicSettings = new HashMap<>();
@@ -112,7 +114,18 @@ final class FactCollector {
                 reassignments,
                 laggingReplicas(cluster, reachableBrokers),
                 directories(reachableBrokers),
-                new ClusterSettings(topicSettings, Map.of()));
+                new ClusterSettings(topicSettings, Map.of()),
+                quorum);
+    }
+
+    private CompletableFuture<QuorumFacts> quorum() {
+        return admin.metadataStore()
+                .quorum()
+                .thenApply(found -> new QuorumFacts(found, false))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof ApiException refused
+                                && refused.error() == ErrorCode.LEADER_NOT_AVAILABLE
+                        ? CompletableFuture.completedFuture(QuorumFacts.NO_LEADER)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** The reachable brokers; a request to any other would time out. */
@@ -154,6 +167,7 @@ final class FactCollector {
                 now.laggingReplicas(),
                 now.directories(),
                 new ClusterSettings(now.settings().topics(), brokers),
+                now.quorum(),
                 remote,
                 bytesPerHour(led, now.directories(), nowMs - RATE_HOURS * HOUR_MS),
                 List.copyOf(awaitOr(

@@ -39,6 +39,7 @@ public record Facts(
         List<LaggingReplica> laggingReplicas,
         List<LogDirDescription> directories,
         ClusterSettings settings,
+        QuorumFacts quorum,
         boolean remote,
         Map<TopicPartition, Long> bytesPerHour,
         List<TopicPartition> future,
@@ -54,7 +55,8 @@ public record Facts(
             Map<TopicPartition, Reassignment> reassignments,
             List<LaggingReplica> laggingReplicas,
             List<LogDirDescription> directories,
-            ClusterSettings settings) {
+            ClusterSettings settings,
+            QuorumFacts quorum) {
         return new Facts(
                 now,
                 cluster,
@@ -63,6 +65,7 @@ public record Facts(
                 laggingReplicas,
                 directories,
                 settings,
+                quorum,
                 false,
                 Map.of(),
                 List.of(),
@@ -109,6 +112,7 @@ public record Facts(
                 laggingReplicas,
                 directories,
                 settings,
+                quorum,
                 remote,
                 bytesPerHour,
                 future,

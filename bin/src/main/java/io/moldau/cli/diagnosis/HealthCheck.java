@@ -28,7 +28,7 @@ enum HealthCheck implements Check {
                         BROKEN,
                         "the cluster has no controller",
                         "no partition gets a new leader, and topics cannot be changed",
-                        "check that ZooKeeper runs and that the brokers reach it: the first that does becomes"
+                        "check that ZooKeeper or the quorum runs and that the brokers reach it: the first that does becomes"
                                 + " controller, and each says in its server.log why it does not");
             }
         }
@@ -54,7 +54,7 @@ enum HealthCheck implements Check {
                                         .collect(Collectors.joining(", ")),
                         "brokers that follow an old controller do not learn of new leaders",
                         "look again in a few seconds; if it stays, restart the brokers that name another controller"
-                                + " than ZooKeeper's node /controller");
+                                + " than the last one in the brokers' controller.log");
             }
         }
     },

@@ -44,7 +44,7 @@ enum MachineCheck implements Check {
                         RISK,
                         megabytes(broker.swappedBytes()) + " of the broker with process id " + broker.pid()
                                 + " are in the swap space",
-                        "its pauses become so long that it loses its session with ZooKeeper",
+                        "its pauses become so long that it loses its session with the metadata store",
                         "sysctl -w vm.swappiness=1, and give the machine less to do or more memory");
             }
         }

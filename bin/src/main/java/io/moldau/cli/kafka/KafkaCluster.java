@@ -37,7 +37,7 @@ public final class KafkaCluster extends KafkaCommand {
     @Override
     int run(Admin admin, Console console) {
         if (!action.equals("cluster-id")) {
-            throw new Failure(action + " is not supported, only cluster-id: brokers register themselves in ZooKeeper");
+            throw new Failure(action + " is not supported, only cluster-id: brokers register themselves");
         }
         String id = ClusterOptions.await(admin.cluster()).id();
         console.out()

@@ -32,6 +32,7 @@ final class DescribedCluster {
 
     int controller = 1;
     boolean remote;
+    QuorumFacts quorum = QuorumFacts.NONE;
 
     @Nullable
     Integer controllerEpoch = 5;
@@ -128,6 +129,7 @@ final class DescribedCluster {
                 laggingReplicas,
                 directories,
                 new ClusterSettings(topicSettings, brokerSettings),
+                quorum,
                 remote,
                 bytesPerHour,
                 future,

@@ -11,6 +11,7 @@ import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Failed;
 import io.moldau.admin.Probe.Reason;
+import io.moldau.cli.FakeMetadataStore;
 import io.moldau.cli.Format;
 import io.moldau.cli.Listing;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
@@ -52,7 +53,7 @@ class FaultsTest {
     }
 
     static Stream<Fault> faults() {
-        return Stream.of(health(), endpoints(), setup(), disks(), groups(), zooKeeper(), machine())
+        return Stream.of(health(), endpoints(), setup(), disks(), groups(), zooKeeper(), quorum(), machine())
                 .flatMap(List::stream);
     }
 
@@ -107,6 +108,20 @@ class FaultsTest {
                             c.topic("orders", List.of(1, 2, 3, 4), List.of(1, 2, 3));
                             c.reassignments.put(ORDERS, new Reassignment(List.of(1, 2, 3, 4), List.of(4), List.of(3)));
                         }));
+    }
+
+    private static List<Fault> quorum() {
+        return List.of(
+                fault(
+                        QuorumCheck.NO_QUORUM_LEADER,
+                        "most voters are down",
+                        "quorum has no leader",
+                        c -> c.quorum = QuorumFacts.NO_LEADER),
+                fault(
+                        QuorumCheck.SILENT_VOTER,
+                        "a voter has lost its disk",
+                        "voter 3 does not answer",
+                        c -> c.quorum = new QuorumFacts(FakeMetadataStore.withSilentVoter(3), false)));
     }
 
     private static List<Fault> endpoints() {

@@ -99,7 +99,7 @@ final class AclUpdate {
     private void fail(Outcome<?> refusal) {
         ApiException error = new ApiException(
                 ErrorCode.UNKNOWN_SERVER_ERROR,
-                "ZooKeeper has not confirmed the change of ACLs; it is safe to repeat it: " + refusal);
+                "the metadata store has not confirmed the change of ACLs; it is safe to repeat it: " + refusal);
         waiting.forEach(pattern -> errors.put(pattern, error));
         done.accept(errors);
     }
@@ -202,7 +202,7 @@ final class AclUpdate {
             if (listed + listedBytes(pattern) > MAX_PACKET_BYTES) {
                 throw new ApiException(
                         ErrorCode.INVALID_REQUEST,
-                        "ZooKeeper cannot list more resource patterns of this type; replace some by a prefix");
+                        "the metadata store cannot list more resource patterns of this type; replace some by a prefix");
             }
             listingBytes.put(directory(pattern), listed + listedBytes(pattern));
         }

@@ -4,6 +4,7 @@ import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /**
  * Keeps broker epochs growing across a migration. They are czxids, and a leader refuses a follower whose epoch is lower

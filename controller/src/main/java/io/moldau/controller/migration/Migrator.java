@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class Migrator {
     private static final Logger LOG = LoggerFactory.getLogger(Migrator.class);
 
+    /** A later call is that of another command, which the failure does not concern. */
+    private static final long FAILURE_KEPT_MS = 10_000;
+
     /** The store that has, or last had, the state of the cluster, and its phase. */
     public record Status(StoreKind store, Phase phase) {}
 
@@ -31,6 +34,8 @@ public final class Migrator {
 
     /** Why this broker's last attempt failed, until {@link #advance} has reported it. */
     private @Nullable Throwable failure;
+
+    private Loop.Timer forgetFailure = () -> {};
 
     Migrator(WatchedStore zooKeeper, WatchedStore quorum, Loop loop, Clock clock, int sessionTimeoutMs) {
         this.zooKeeper = zooKeeper;
@@ -49,6 +54,11 @@ public final class Migrator {
     public Status status() {
         StoreState state = state();
         return new Status(Objects.requireNonNull(current).kind(), state.phase());
+    }
+
+    /** Whether the quorum had the state of the cluster when this broker last reached it. */
+    public boolean usesQuorum() {
+        return current == quorum;
     }
 
     private StoreState state() {
@@ -86,6 +96,8 @@ public final class Migrator {
         failure = error instanceof CompletionException ? error.getCause() : error;
         if (failure != null) {
             LOG.warn("migration: the attempt has failed: {}", failure.toString());
+            forgetFailure.cancel();
+            forgetFailure = loop.schedule(FAILURE_KEPT_MS, () -> failure = null);
         }
         recoveries.forEach(MigrationRecovery::advance);
     }

@@ -27,9 +27,7 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
                 .errorMessage(null)
                 .results(message.featureUpdates().stream()
                         .map(update -> new UpdatableFeatureResult(
-                                update.feature(),
-                                ErrorCode.INVALID_REQUEST.code(),
-                                "a cluster with ZooKeeper has no such feature"))
+                                update.feature(), ErrorCode.INVALID_REQUEST.code(), "this cluster has no such feature"))
                         .toList())
                 .build());
     }
