@@ -2,8 +2,10 @@ package io.moldau.admin;
 
 import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreLayout;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
@@ -17,6 +19,7 @@ import io.moldau.protocol.security.ScramMechanism;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +49,22 @@ public final class ZooKeeperUsers implements UserAdmin, AutoCloseable {
         this.store = new ZkMetadataStore(loop, ensemble, TIMEOUT_MS, TIMEOUT_MS);
         this.users = new ScramUsers(store, loop, (entity, settings) -> {});
         loop.schedule(TIMEOUT_MS, () -> connected.completeExceptionally(failure("no answer in " + TIMEOUT_MS + " ms")));
-        loop.execute(() -> store.start(event -> connected.complete(true)));
+        loop.execute(() -> store.start(event -> checkStore()));
+    }
+
+    private void checkStore() {
+        store.read(StorePaths.MIGRATION, read -> {
+            Outcome<Optional<String>> problem = read.map(found ->
+                    found.flatMap(node -> MigrationNode.decode(node.data()).problem()));
+            if (problem instanceof Outcome.Refused<?> refused) {
+                connected.completeExceptionally(failure(refused.detail()));
+            } else {
+                problem.value()
+                        .ifPresentOrElse(
+                                reason -> connected.completeExceptionally(failure(reason)),
+                                () -> connected.complete(true));
+            }
+        });
     }
 
     /** Gives a user one password for every mechanism, and returns when an embedded ZooKeeper has stored it. */

@@ -9,6 +9,7 @@ import io.moldau.controller.active.ControllerContext;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.BrokerRegistrar;
+import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.migration.MigratingStore;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.controller.policy.LeaderPolicy;
@@ -92,6 +93,7 @@ final class MigratingBroker {
                 -1,
                 0);
         membership.start(clusterId -> {
+            membership.watch(new ConfigFeed(store, controller::onConfig), () -> {});
             membership.join(
                     new BrokerRegistrar(store, loop, id, node, SESSION_MS),
                     controller,

@@ -77,7 +77,7 @@ final class MigratingCluster {
     Phase phase(StoreKind kind) {
         return tree(kind)
                 .read(StorePaths.MIGRATION, null)
-                .map(node -> MigrationNode.decode(node).phase())
+                .map(node -> MigrationNode.decode(node.data()).phase())
                 .orElse(Phase.RECEIVING);
     }
 

@@ -20,7 +20,7 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
      * until its ZooKeeper session expires, and a hanging broker even longer.
      */
     private static final List<Check> CHECKS = Stream.<Check>concat(
-                    Stream.of(HealthCheck.values()),
+                    Stream.<Check>concat(Stream.of(HealthCheck.values()), Stream.of(QuorumCheck.values())),
                     Stream.of(EndpointCheck.UNKNOWN_HOST, EndpointCheck.CONNECTION_REFUSED, EndpointCheck.NO_ANSWER))
             .toList();
 

@@ -5,6 +5,7 @@ import io.moldau.cli.ZooKeeperOptions;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.MalformedNodeException;
+import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.ReassignmentNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -83,6 +85,11 @@ final class ZooKeeperReader implements AutoCloseable {
     }
 
     private ZooKeeperFacts read(long nowMs) throws KeeperException, InterruptedException {
+        Optional.ofNullable(node(StorePaths.MIGRATION))
+                .flatMap(node -> MigrationNode.decode(node.data()).problem())
+                .ifPresent(problem -> {
+                    throw new Failure(problem + ": leave out --zookeeper");
+                });
         List<TopicPartition> stray = new ArrayList<>();
         int lastEpoch = 0;
         for (String topic : children(StorePaths.TOPICS)) {

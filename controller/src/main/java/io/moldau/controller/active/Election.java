@@ -312,7 +312,7 @@ final class Election {
                     brokerId,
                     elected.epoch().epoch());
             listener.onElected(elected.epoch());
-        } else if (next instanceof Role.Standby standby) {
+        } else if (next instanceof Role.Standby standby && standby.controllerId() != UNKNOWN) {
             LOG.info("broker {} is the controller", standby.controllerId());
         }
     }

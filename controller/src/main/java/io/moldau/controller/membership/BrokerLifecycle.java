@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -166,18 +167,17 @@ public final class BrokerLifecycle {
             return;
         }
         store.read(StorePaths.MIGRATION, () -> checkStore(current, () -> {}), read -> {
-            Outcome<MigrationNode.Phase> phase = read.map(node ->
-                    node.map(MigrationNode::decode).map(MigrationNode::phase).orElse(MigrationNode.Phase.ACTIVE));
-            afterStep(current, phase, () -> checkStore(current, next), () -> {
-                if (phase.value().isUsable()) {
-                    next.run();
-                } else {
-                    listener.accept(
-                            "the cluster does not use this broker's metadata store, which moldau migrate has marked as "
-                                    + phase.value()
-                                    + ": set zookeeper.connect and quorum.voters as on the other brokers");
-                }
-            });
+            Outcome<Optional<String>> problem = read.map(found ->
+                    found.flatMap(node -> MigrationNode.decode(node.data()).problem()));
+            afterStep(
+                    current,
+                    problem,
+                    () -> checkStore(current, next),
+                    () -> problem.value()
+                            .ifPresentOrElse(
+                                    reason -> listener.accept(reason
+                                            + ": set zookeeper.connect and quorum.voters as on the other brokers"),
+                                    next));
         });
     }
 

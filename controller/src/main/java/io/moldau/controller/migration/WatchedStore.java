@@ -96,7 +96,7 @@ final class WatchedStore {
 
     private void onState(Outcome<Optional<StoredNode>> read) {
         Outcome<Optional<StoreState>> decoded =
-                read.map(found -> found.map(node -> new StoreState(MigrationNode.decode(node), node.version())));
+                read.map(found -> found.map(node -> new StoreState(MigrationNode.decode(node.data()), node.version())));
         if (!decoded.isDone()) {
             LOG.warn("cannot read {} in {}, tries again: {}", StorePaths.MIGRATION, kind, decoded);
             loop.schedule(RETRY_MS, connection.bind(this::readState));
@@ -113,7 +113,7 @@ final class WatchedStore {
     CompletableFuture<StoreState> change(StoreState from, MigrationNode to, List<StoreOp> ops) {
         return commit(StoreOp.set(StorePaths.MIGRATION, to.encode(), from.version()), ops)
                 .thenApply(committed -> {
-                    LOG.info("migration: {} was {} and is {}", kind, from.phase(), to.phase());
+                    LOG.info("migration: {} is {} in epoch {}", kind, to.phase(), to.epoch());
                     return new StoreState(to, from.version() + 1);
                 });
     }

@@ -3,6 +3,7 @@ package io.moldau.controller.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * {@code /moldau_migration}: whether this store holds the state of its cluster. A store without this node does.
@@ -53,9 +54,17 @@ public record MigrationNode(Phase phase, int epoch, String clusterId, List<Integ
         return Json.bytes(root);
     }
 
-    public static MigrationNode decode(StoredNode node) {
+    /** Why a client of this store alone must not use it; empty if it may. */
+    public Optional<String> problem() {
+        return phase.isUsable()
+                ? Optional.empty()
+                : Optional.of(
+                        "the cluster does not use this metadata store, which moldau migrate has marked as " + phase);
+    }
+
+    public static MigrationNode decode(byte[] data) {
         String what = StorePaths.MIGRATION;
-        JsonNode root = Json.parse(what, node.data());
+        JsonNode root = Json.parse(what, data);
         try {
             return new MigrationNode(
                     Phase.valueOf(Json.requiredText(what, root, "phase")),

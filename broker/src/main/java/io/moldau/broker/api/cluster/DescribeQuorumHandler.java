@@ -61,7 +61,14 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
             } else if (!message.equals(REQUEST)) {
                 throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "only " + TOPIC + "-0 has a quorum");
             }
-            return calls.requireAdmin().describe().thenApply(this::response);
+            return calls.requireAdmin()
+                    .describe()
+                    .exceptionally(timeout -> {
+                        throw new ApiException(
+                                ErrorCode.LEADER_NOT_AVAILABLE,
+                                "this broker reaches no leader of the quorum: more than half of the voters must run");
+                    })
+                    .thenApply(this::response);
         });
     }
 
