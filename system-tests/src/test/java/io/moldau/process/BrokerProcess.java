@@ -70,6 +70,12 @@ public final class BrokerProcess implements AutoCloseable {
         return this;
     }
 
+    /** Removes a line of server.properties; takes effect at the next start. */
+    public BrokerProcess without(String key) {
+        settings.remove(key);
+        return this;
+    }
+
     /** Replaces the JVM's options (heap, collector). */
     public BrokerProcess withJvmOptions(String... options) {
         jvmOptions = List.of(options);
@@ -96,9 +102,14 @@ public final class BrokerProcess implements AutoCloseable {
             zooKeeper = ZooKeeperProcess.start(directory);
             settings.put("zookeeper.connect", zooKeeper.connect());
         }
-        process = kind.launch(host, directory, writeSettings(), jvmOptions);
-        Readiness.await(new InetSocketAddress(host.address(), port), process, patience);
+        launch();
+        awaitReady();
         return this;
+    }
+
+    /** Waits until the process serves clients. */
+    public void awaitReady() {
+        Readiness.await(new InetSocketAddress(host.address(), port), process(), patience);
     }
 
     /** Ends the process with SIGKILL. Its ZooKeeper keeps running. */
@@ -116,7 +127,7 @@ public final class BrokerProcess implements AutoCloseable {
         process().signal("CONT");
     }
 
-    /** Starts a process on the present data that is expected to end by itself. */
+    /** Starts a process on the present data, and does not wait for it. */
     public JavaProcess launch() {
         process = kind.launch(host, directory, writeSettings(), jvmOptions);
         return process;

@@ -1,5 +1,6 @@
 package io.moldau.process;
 
+import io.moldau.controller.migration.StoreKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,58 +12,111 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Named;
 
-/** Several brokers and one ZooKeeper, each in a process of its own. Used by one thread. */
+/** Several brokers, with one ZooKeeper or as a quorum, each in a process of its own. Used by one thread. */
 public final class Cluster implements AutoCloseable {
+
+    /** For {@code @MethodSource}: the stores that a test runs on. */
+    public static final String STORES = "io.moldau.process.Cluster#stores";
+
+    private static final int VOTERS_FOR_TWO_DEATHS = 5;
 
     private final IntFunction<Host> hosts;
     private final Path directory;
-    private final ZooKeeperProcess zooKeeper;
+    private final @Nullable ZooKeeperProcess zooKeeper;
     private final Map<Integer, BrokerProcess> brokers = new LinkedHashMap<>();
 
-    private Cluster(Path directory, Host zooKeeperHost, IntFunction<Host> hosts) {
-        this.directory = directory;
+    private final Consumer<BrokerProcess> defaults;
+
+    private Cluster(StoreKind store, String name, IntFunction<Host> hosts, Consumer<BrokerProcess> defaults) {
+        this.directory = BrokerFixture.freshDirectory(name);
         this.hosts = hosts;
-        this.zooKeeper = ZooKeeperProcess.start(zooKeeperHost, directory);
+        this.defaults = defaults;
+        this.zooKeeper =
+                store == StoreKind.ZOOKEEPER ? ZooKeeperProcess.start(hosts.apply(HostNetwork.HERE), directory) : null;
     }
 
-    /** Starts brokers with these ids and waits until each serves clients. */
+    /** Both stores, or the one in the property {@code moldau.store}; Kafka's brokers have ZooKeeper only. */
+    public static Stream<Named<StoreKind>> stores() {
+        String only = BrokerKind.underTest() == BrokerKind.KAFKA ? "zookeeper" : System.getProperty("moldau.store");
+        return Stream.of(StoreKind.values())
+                .filter(store -> only == null || store.name().equalsIgnoreCase(only))
+                .map(store -> Named.of("on " + store, store));
+    }
+
+    /** Starts ZooKeeper and brokers with these ids, and waits until each serves clients. */
     public static Cluster start(String name, Consumer<BrokerProcess> setup, int... ids) {
-        return start(new Cluster(BrokerFixture.freshDirectory(name), Host.LOCAL, id -> Host.LOCAL), setup, ids);
+        return start(StoreKind.ZOOKEEPER, name, setup, ids);
     }
 
-    /** Starts each broker on the host with its id, and ZooKeeper on the host of the tests. */
-    public static Cluster start(HostNetwork network, String name, Consumer<BrokerProcess> setup, int... ids) {
-        return start(
-                new Cluster(BrokerFixture.freshDirectory(name), network.host(HostNetwork.HERE), network::host),
-                setup,
-                ids);
+    /** The same on either store; in a quorum each of these brokers votes. */
+    public static Cluster start(StoreKind store, String name, Consumer<BrokerProcess> setup, int... ids) {
+        return new Cluster(store, name, id -> Host.LOCAL, setup).startAll(ids);
     }
 
-    private static Cluster start(Cluster cluster, Consumer<BrokerProcess> setup, int... ids) {
+    /** Starts each broker on the host with its id, and ZooKeeper, if any, on the host of the tests. */
+    public static Cluster start(
+            StoreKind store, HostNetwork network, String name, Consumer<BrokerProcess> setup, int... ids) {
+        return new Cluster(store, name, network::host, setup).startAll(ids);
+    }
+
+    private Cluster startAll(int... ids) {
         try {
-            Arrays.stream(ids).forEach(id -> cluster.add(BrokerKind.underTest(), id, setup));
-            return cluster;
+            if (zooKeeper != null) {
+                Arrays.stream(ids).forEach(id -> add(BrokerKind.underTest(), id, defaults));
+            } else {
+                // A new quorum waits for all its voters.
+                Arrays.stream(ids).forEach(id -> describe(BrokerKind.MOLDAU, id));
+                brokers.values().forEach(broker -> defaults.accept(broker.with("quorum.voters", voters())));
+                brokers.values().forEach(BrokerProcess::launch);
+                brokers.values().forEach(BrokerProcess::awaitReady);
+            }
+            return this;
         } catch (RuntimeException | Error e) {
-            cluster.close();
+            close();
             throw e;
         }
     }
 
-    /** Starts one more broker. */
+    /** Starts one more broker; in a quorum it observes. */
     public BrokerProcess add(BrokerKind kind, int id, Consumer<BrokerProcess> setup) {
-        BrokerProcess broker = new BrokerProcess(hosts.apply(id), kind, directory.resolve("broker-" + id))
-                .with("broker.id", Integer.toString(id))
-                .with("zookeeper.connect", zooKeeper.connect());
-        setup.accept(broker);
-        brokers.put(id, broker);
+        String voters = voters();
+        BrokerProcess broker = describe(kind, id);
+        setup.accept(
+                zooKeeper == null
+                        ? broker.with("quorum.voters", voters)
+                        : broker.with("zookeeper.connect", zooKeeper.connect()));
         return broker.start();
+    }
+
+    private BrokerProcess describe(BrokerKind kind, int id) {
+        BrokerProcess broker = new BrokerProcess(hosts.apply(id), kind, directory.resolve("broker-" + id))
+                .with("broker.id", Integer.toString(id));
+        brokers.put(id, broker);
+        return broker;
+    }
+
+    /** All brokers, as {@code quorum.voters} names them. */
+    public String voters() {
+        return ids().stream().map(id -> id + "@" + broker(id).bootstrap()).collect(Collectors.joining(","));
+    }
+
+    /** Adds voters to a quorum until it survives the death of two brokers, as ZooKeeper does anyway. */
+    public void prepareForTwoDeaths() {
+        while (zooKeeper == null && brokers.size() < VOTERS_FOR_TWO_DEATHS) {
+            int id = Collections.max(ids()) + 1;
+            MoldauCommand.run(
+                    add(BrokerKind.MOLDAU, id, defaults).bootstrap(), 0, "quorum", "add", Integer.toString(id));
+        }
     }
 
     /** The ids of all brokers, whether they run or not. */
@@ -71,7 +125,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     public ZooKeeperProcess zooKeeper() {
-        return zooKeeper;
+        return Objects.requireNonNull(zooKeeper, "a quorum has no ZooKeeper");
     }
 
     public BrokerProcess broker(int id) {
@@ -119,6 +173,8 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         brokers.values().forEach(BrokerProcess::close);
-        zooKeeper.close();
+        if (zooKeeper != null) {
+            zooKeeper.close();
+        }
     }
 }

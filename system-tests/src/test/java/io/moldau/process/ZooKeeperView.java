@@ -13,7 +13,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /** The state of a cluster in ZooKeeper, which each call reads again. */
-public final class ZooKeeperView {
+public final class ZooKeeperView implements ControllerView {
 
     private static final int SESSION_MS = 60_000;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,12 +24,12 @@ public final class ZooKeeperView {
         this.server = server.connect();
     }
 
-    /** The id of the controller; throws while there is none. */
+    @Override
     public int controller() throws Exception {
         return json("/controller").get("brokerid").asInt();
     }
 
-    /** The controller epoch. */
+    @Override
     public int controllerEpoch() throws Exception {
         return Integer.parseInt(new String(read("/controller_epoch"), US_ASCII));
     }
@@ -60,6 +60,7 @@ public final class ZooKeeperView {
         return ids;
     }
 
+    @Override
     public List<String> topics() throws Exception {
         return query(client -> client.getChildren("/brokers/topics", false));
     }

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The part of a broker that uses the metadata store: it registers, may become the controller, and adds to a counter in the
- * store, which shows lost writes.
+ * The part of a broker that uses the metadata store: it registers, may become the controller, and adds to a counter in
+ * the store, which shows lost writes.
  */
 final class MigratingBroker {
     static final int SESSION_MS = 6_000;

@@ -11,6 +11,7 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.Timeline;
 import io.moldau.sim.store.SimZooKeeper;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * Three {@link MigratingBroker}s with a topic, and two simulated stores: a migration sees only the port, so a second
@@ -33,7 +33,7 @@ final class MigratingCluster {
     private static final long POLL_MS = 100;
 
     final Timeline timeline;
-    private final List<SimZooKeeper> stores;
+    private final Map<StoreKind, SimZooKeeper> stores = new EnumMap<>(StoreKind.class);
     private final Map<Integer, MigratingBroker> brokers = new TreeMap<>();
     private final Map<Integer, Long> epochs = new TreeMap<>();
     private final Set<Integer> counted = new HashSet<>();
@@ -41,9 +41,7 @@ final class MigratingCluster {
     /** Founds a cluster in one store, and restarts its brokers with both. */
     MigratingCluster(long seed, StoreKind first) {
         timeline = new Timeline(new SplittableRandom(seed));
-        stores = Stream.of(StoreKind.values())
-                .map(kind -> new SimZooKeeper(new StoreSchedule(timeline), new SimClock(timeline)))
-                .toList();
+
         IDS.forEach(id -> restart(id, first));
         runFor(1_000);
         brokers.values()
@@ -57,7 +55,8 @@ final class MigratingCluster {
     }
 
     SimZooKeeper store(StoreKind kind) {
-        return stores.get(kind.ordinal());
+        return stores.computeIfAbsent(
+                kind, any -> new SimZooKeeper(new StoreSchedule(timeline), new SimClock(timeline)));
     }
 
     MemoryTree tree(StoreKind kind) {

@@ -74,8 +74,8 @@ public final class BrokerLifecycle {
     }
 
     /**
-     * For a broker with one store: reports when a migration has taken the state of the cluster from that store, or has yet
-     * to bring it. The broker must then stop. On the loop, before {@link #start}.
+     * For a broker with one store: reports when a migration has taken the state of the cluster from that store, or has
+     * yet to bring it. The broker must then stop. On the loop, before {@link #start}.
      */
     public void listenToMigrations(Consumer<String> listener) {
         onWrongStore = listener;

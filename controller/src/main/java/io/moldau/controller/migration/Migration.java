@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * One attempt to move the state of the cluster, up to the transaction that retires the source. That transaction decides:
- * {@link MigrationRecovery}, on any broker, undoes an attempt that ends before it and completes one that has reached it.
- * Lives on the stores' loop.
+ * One attempt to move the state of the cluster, up to the transaction that retires the source. That transaction
+ * decides: {@link MigrationRecovery}, on any broker, undoes an attempt that ends before it and completes one that has
+ * reached it. Lives on the stores' loop.
  *
  * <p>Each write checks the state that this attempt gave the store, so an attempt that was undone changes nothing that a
  * later one depends on.

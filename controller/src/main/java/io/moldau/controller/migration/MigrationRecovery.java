@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one store to a phase in which it can stay: marks a store without a state, undoes a migration whose broker is gone,
- * and completes one whose source is retired. Every broker does so; the first to commit a step wins. Lives on the stores' loop.
+ * Takes one store to a phase in which it can stay: marks a store without a state, undoes a migration whose broker is
+ * gone, and completes one whose source is retired. Every broker does so; the first to commit a step wins. Lives on the
+ * stores' loop.
  */
 final class MigrationRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRecovery.class);
@@ -114,7 +115,9 @@ final class MigrationRecovery {
         return maybeAnnounce();
     }
 
-    /** The store with the cluster becomes ACTIVE; an empty store is reserved, so that no broker founds a cluster in it. */
+    /**
+     * The store with the cluster becomes ACTIVE; an empty store is reserved, so that no broker founds a cluster in it.
+     */
     private CompletableFuture<?> mark() {
         return store.read(StorePaths.CLUSTER_ID).thenCompose(id -> {
             StoreState others = other.state();

@@ -9,6 +9,7 @@ import io.moldau.chaos.history.Write;
 import io.moldau.chaos.history.Write.Outcome;
 import io.moldau.chaos.traffic.Reader;
 import io.moldau.chaos.traffic.Writer;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import java.util.ArrayList;
@@ -26,7 +27,8 @@ import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.VoidSerializer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The guarantee of each acks setting: the test pauses the followers, kills the leader after further writes, and lets
@@ -93,10 +95,11 @@ class AcksMatrixIT {
         }
     }
 
-    @Test
-    void eachAcksSettingKeepsItsGuarantee() throws Exception {
-        System.out.println("AcksMatrixIT: -Dmoldau.seed=" + SEED + ", " + RUNS + " runs");
-        try (Cluster cluster = Cluster.start("AcksMatrix", AcksMatrixIT::settings, 1, 2, 3);
+    @ParameterizedTest
+    @MethodSource(Cluster.STORES)
+    void eachAcksSettingKeepsItsGuarantee(StoreKind store) throws Exception {
+        System.out.println("AcksMatrixIT: -Dmoldau.seed=" + SEED + ", " + RUNS + " runs on " + store);
+        try (Cluster cluster = Cluster.start(store, "AcksMatrix", AcksMatrixIT::settings, 1, 2, 3);
                 ClusterView view = new ClusterView("AcksMatrixIT", cluster)) {
             Map<String, Row> rows = oneRun(cluster, view, 0);
             for (int run = 1; run < RUNS; run++) {
@@ -171,6 +174,7 @@ class AcksMatrixIT {
 
     /** With too few in-sync replicas the leader rejects acks=all writes before it writes them, and accepts acks=1. */
     private static void tooFewInSyncReplicas(Cluster cluster, ClusterView view) throws Exception {
+        cluster.prepareForTwoDeaths();
         TopicPartition partition = view.create("few", List.of(1, 2, 3), Map.of("min.insync.replicas", "2"));
         cluster.broker(2).kill9();
         cluster.broker(3).kill9();

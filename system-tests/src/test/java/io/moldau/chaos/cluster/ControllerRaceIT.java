@@ -5,9 +5,12 @@ import static io.moldau.protocol.api.ErrorCode.STALE_CONTROLLER_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.traffic.Traffic;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.ControllerView;
+import io.moldau.process.LoggedController;
 import io.moldau.process.ZooKeeperView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,9 +29,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Exactly one broker replaces a controller that is killed or paused, and it completes the controller's work. */
 @Tag("chaos")
+@ParameterizedClass
+@MethodSource(Cluster.STORES)
 class ControllerRaceIT {
 
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
@@ -36,9 +43,15 @@ class ControllerRaceIT {
     private static final int BATCH = 25;
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
 
-    private final Cluster cluster = Cluster.start("ControllerRace", ControllerRaceIT::settings, 1, 2, 3);
-    private final ClusterView view = new ClusterView("ControllerRaceIT", cluster);
-    private final ZooKeeperView stored = new ZooKeeperView(cluster.zooKeeper());
+    private final Cluster cluster;
+    private final ClusterView view;
+    private final ControllerView stored;
+
+    ControllerRaceIT(StoreKind store) {
+        cluster = Cluster.start(store, "ControllerRace", ControllerRaceIT::settings, 1, 2, 3);
+        view = new ClusterView("ControllerRaceIT", cluster);
+        stored = store == StoreKind.ZOOKEEPER ? new ZooKeeperView(cluster.zooKeeper()) : new LoggedController(cluster);
+    }
 
     @AfterEach
     void stop() throws Exception {
@@ -158,9 +171,11 @@ class ControllerRaceIT {
         traffic.awaitProgress();
         assertThat(stored.controller()).as("controller").isEqualTo(second);
         assertThat(stored.controllerEpoch()).as("controller epoch").isEqualTo(epoch + 1);
-        assertThat(stored.state(partition).get("controller_epoch").asInt())
-                .as("controller epoch of the stored partition state")
-                .isEqualTo(epoch + 1);
+        if (stored instanceof ZooKeeperView nodes) {
+            assertThat(nodes.state(partition).get("controller_epoch").asInt())
+                    .as("controller epoch of the stored partition state")
+                    .isEqualTo(epoch + 1);
+        }
         System.out.println("ControllerRaceIT: " + traffic.finish(cluster.bootstrap()));
         String controllerLog = controllerLogOf(first);
         if (BrokerKind.underTest() == BrokerKind.MOLDAU) {
@@ -183,6 +198,7 @@ class ControllerRaceIT {
 
     @Test
     void aControllerAndALeaderDieAtTheSameTime() throws Exception {
+        cluster.prepareForTwoDeaths();
         int controller = stored.controller();
         int leader = controller % 3 + 1;
         int survivor = leader % 3 + 1;

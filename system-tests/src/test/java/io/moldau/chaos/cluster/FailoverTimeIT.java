@@ -3,6 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.traffic.Traffic;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import java.time.Duration;
@@ -14,7 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Measures how long acknowledgements stall when a leader is killed, paused or stopped, with acks=all and 2,000 records
@@ -44,9 +46,10 @@ class FailoverTimeIT {
     private static final Fault HANG = new Fault(BrokerProcess::pause, BrokerProcess::resume);
     private static final Fault STOP = new Fault(BrokerProcess::stop, BrokerProcess::start);
 
-    @Test
-    void acknowledgementsResumeInTimeAfterALeaderFails() throws Exception {
-        try (Cluster cluster = Cluster.start("FailoverTime", FailoverTimeIT::settings, 1, 2, 3);
+    @ParameterizedTest
+    @MethodSource(Cluster.STORES)
+    void acknowledgementsResumeInTimeAfterALeaderFails(StoreKind store) throws Exception {
+        try (Cluster cluster = Cluster.start(store, "FailoverTime", FailoverTimeIT::settings, 1, 2, 3);
                 ClusterView view = new ClusterView("FailoverTimeIT", cluster)) {
             TopicPartition partition = view.create("stall", REPLICAS, Map.of("min.insync.replicas", "2"));
             Traffic traffic = Traffic.on(partition.topic(), 1, cluster.bootstrap(), RECORDS_PER_SECOND, SEED);
@@ -58,7 +61,7 @@ class FailoverTimeIT {
                 stops.add(stall(cluster, view, partition, traffic, STOP));
             }
             Duration hang = stall(cluster, view, partition, traffic, HANG);
-            System.out.println("FailoverTimeIT: " + traffic.finish(cluster.bootstrap()));
+            System.out.println("FailoverTimeIT: on " + store + ": " + traffic.finish(cluster.bootstrap()));
             report("kill -9", kills);
             report("clean stop", stops);
             report("hung", List.of(hang));

@@ -3,6 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.traffic.Traffic;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.HostNetwork;
@@ -15,12 +16,16 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The network between brokers loses packets, in one direction or both: acknowledged records stay in the log, once and
  * in order.
  */
 @Tag("chaos")
+@ParameterizedClass
+@MethodSource(Cluster.STORES)
 class NetworkPartitionIT {
 
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
@@ -29,9 +34,13 @@ class NetworkPartitionIT {
     private static final int RECORDS_PER_SECOND = 500;
 
     private final HostNetwork network = new HostNetwork(REPLICAS);
-    private final Cluster cluster =
-            Cluster.start(network, "NetworkPartition", NetworkPartitionIT::settings, 11, 12, 13);
-    private final ClusterView view = new ClusterView("NetworkPartitionIT", cluster);
+    private final Cluster cluster;
+    private final ClusterView view;
+
+    NetworkPartitionIT(StoreKind store) {
+        cluster = Cluster.start(store, network, "NetworkPartition", NetworkPartitionIT::settings, 11, 12, 13);
+        view = new ClusterView("NetworkPartitionIT", cluster);
+    }
 
     @BeforeAll
     static void needsRoot() {

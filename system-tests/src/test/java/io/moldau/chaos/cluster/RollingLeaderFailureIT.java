@@ -3,13 +3,15 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.traffic.Traffic;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.Cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Four brokers, topic A on [1,2,3] and topic B on [3,1,4]: leaders are killed one after the other and restarted, while
@@ -21,9 +23,11 @@ class RollingLeaderFailureIT {
     private static final int RECORDS_PER_SECOND = 2_000;
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
 
-    @Test
-    void clientsContinueWhileLeadersAreKilledAndRestarted() throws Exception {
+    @ParameterizedTest
+    @MethodSource(Cluster.STORES)
+    void clientsContinueWhileLeadersAreKilledAndRestarted(StoreKind store) throws Exception {
         try (Cluster cluster = Cluster.start(
+                        store,
                         "RollingLeaderFailure",
                         broker -> broker.with("auto.leader.rebalance.enable", "false"),
                         1,
@@ -31,6 +35,7 @@ class RollingLeaderFailureIT {
                         3,
                         4);
                 ClusterView view = new ClusterView("RollingLeaderFailureIT", cluster)) {
+            cluster.prepareForTwoDeaths();
             TopicPartition a = view.create("A", List.of(1, 2, 3), Map.of());
             TopicPartition b = view.create("B", List.of(3, 1, 4), Map.of());
             String four = cluster.broker(4).bootstrap();

@@ -10,8 +10,8 @@ import io.moldau.protocol.message.AlterQuorumResponse;
 import io.moldau.protocol.message.ApiMessage;
 
 /**
- * Adds a voter to the quorum or removes one. An API of Moldau's own: Kafka's AddRaftVoter needs the directory id and the
- * controller listeners of a KRaft node.
+ * Adds a voter to the quorum or removes one. An API of Moldau's own: Kafka's AddRaftVoter needs the directory id and
+ * the controller listeners of a KRaft node.
  */
 public final class AlterQuorumHandler implements ApiHandler<AlterQuorumRequest> {
     private final QuorumCalls calls;

@@ -20,8 +20,8 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 
 /**
- * Describes the quorum as the one partition of KRaft's metadata topic (KIP-595, KIP-836). Raft counts entries from 1, so
- * the index of the last entry is the log end offset.
+ * Describes the quorum as the one partition of KRaft's metadata topic (KIP-595, KIP-836). Raft counts entries from 1,
+ * so the index of the last entry is the log end offset.
  */
 public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumRequest> {
     private static final String TOPIC = "__cluster_metadata";

@@ -14,8 +14,8 @@ import io.moldau.protocol.message.MigrateMetadataResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts a migration between ZooKeeper and the quorum, or says how far it is: the client repeats the request until it is
- * done. An API of Moldau's own.
+ * Starts a migration between ZooKeeper and the quorum, or says how far it is: the client repeats the request until it
+ * is done. An API of Moldau's own.
  */
 public final class MigrateMetadataHandler implements ApiHandler<MigrateMetadataRequest> {
     private final QuorumCalls calls;
