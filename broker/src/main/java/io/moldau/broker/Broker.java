@@ -35,6 +35,7 @@ import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -59,6 +60,7 @@ public final class Broker {
     private final BrokerConfig config;
     private final BrokerPorts ports;
     private final BrokerLifecycle membership;
+    private final Optional<QuorumGraph> quorum;
     private final Configs configs;
     private final SecurityGraph security;
     private final ReplicationQuotas quotas;
@@ -87,7 +89,9 @@ public final class Broker {
             ConfigFeed feed,
             BrokerPorts ports,
             StoreMetrics storeMetrics,
-            BrokerLifecycle membership) {
+            BrokerLifecycle membership,
+            Optional<QuorumGraph> quorum) {
+        this.quorum = quorum;
         this.id = id;
         this.configs = configs;
         this.security = security;
@@ -165,6 +169,7 @@ public final class Broker {
                 groups,
                 transactions,
                 relations,
+                quorum,
                 control);
         this.server = new SocketServer(
                 config.network(),
@@ -189,6 +194,7 @@ public final class Broker {
                 flushes,
                 () -> stopping);
         this.monitoring = Monitoring.of(id, clusterId, config, ports, parts);
+        quorum.ifPresent(graph -> monitoring.metrics().addQuorum(graph.quorum()::view, ports.clock()));
         relations.register(parts, configs.topics(), monitoring.metrics());
     }
 
@@ -201,7 +207,7 @@ public final class Broker {
      *     java.io.IOException} that says what prevents the start
      */
     public static CompletableFuture<Broker> start(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
-        return new Startup(config, ports, created).run();
+        return Startup.run(config, ports, created);
     }
 
     /** The progress of opening the logs, which may need recovery. */
@@ -256,7 +262,9 @@ public final class Broker {
                     replicas.adopt();
                     // Settings that changed while the logs were being opened were not applied to them.
                     replicas.configure(configs.topics()::of);
-                    return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind)
+                    return StartupSteps.ifPresent(quorum, graph -> graph.releasePort(configs.broker()))
+                            .thenCompose(free ->
+                                    StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind))
                             .thenCompose(bound -> {
                                 advertised = bound;
                                 return join(report.mayHaveLostWrites());
@@ -278,7 +286,7 @@ public final class Broker {
         BrokerNode node = new BrokerNode(
                 advertised, config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
         return registration
-                .begin(node, config.zooKeeper().sessionTimeoutMs(), control, logs::clearLostWrites)
+                .begin(node, config.sessionTimeoutMs(), control, logs::clearLostWrites)
                 .thenApply(live -> this);
     }
 
@@ -335,8 +343,12 @@ public final class Broker {
         stopping = true;
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
         ports.controllerLoop().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
+        if (!config.usesZooKeeper()) {
+            quorum.orElseThrow().skipWithoutMajority(handedOver);
+        }
         return handedOver
-                .thenCompose(released -> server.close(LAST_RESPONSES_MS))
+                .thenCompose(released -> CompletableFuture.allOf(
+                        server.close(LAST_RESPONSES_MS), StartupSteps.ifPresent(quorum, QuorumGraph::close)))
                 .thenComposeAsync(closed -> closeLogs(), ports.controllerLoop());
     }
 

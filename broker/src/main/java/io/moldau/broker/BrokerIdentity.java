@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,11 +29,11 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
      * Reads all directories, and creates the missing ones.
      *
      * @param configuredId from the configuration, or −1
-     * @param clusterId of the metadata store
+     * @param clusterId of the metadata store; null while that is unknown
      * @throws StartupException if a directory belongs to another broker or cluster, or if the broker's id may be in a
      *     directory that cannot be read; with the remedies
      */
-    static BrokerIdentity read(List<Disk> disks, int configuredId, String clusterId) {
+    static BrokerIdentity read(List<Disk> disks, int configuredId, @Nullable String clusterId) {
         Map<Disk, Optional<MetaProperties>> directories = new LinkedHashMap<>();
         int brokerId = configuredId;
         for (Disk disk : disks) {
@@ -61,14 +62,14 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
         return new BrokerIdentity(brokerId, directories);
     }
 
-    private static void requireCluster(Disk disk, MetaProperties found, String clusterId) {
+    private static void requireCluster(Disk disk, MetaProperties found, @Nullable String clusterId) {
         String owner = found.clusterId();
-        if (owner != null && !owner.equals(clusterId)) {
-            throw new StartupException(
-                    "%s belongs to cluster %s, but ZooKeeper has cluster %s. Either zookeeper.connect names the wrong"
-                                    .formatted(disk.name(), owner, clusterId)
-                            + " ensemble: correct it. Or the cluster was created again and this data is obsolete:"
-                            + " delete or empty the directory");
+        if (owner != null && clusterId != null && !owner.equals(clusterId)) {
+            throw new StartupException("%s belongs to cluster %s, but the metadata store has cluster %s."
+                            .formatted(disk.name(), owner, clusterId)
+                    + " Either zookeeper.connect or quorum.voters is wrong:"
+                    + " correct it. Or the cluster was created again and this data is obsolete:"
+                    + " delete or empty the directory");
         }
     }
 
@@ -78,6 +79,15 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
                     .formatted(disk.name(), found.brokerId(), brokerId));
         }
         return brokerId == UNKNOWN ? found.brokerId() : brokerId;
+    }
+
+    /** The cluster that the directories name; null if none does. */
+    @Nullable
+    String clusterId() {
+        return directories.values().stream()
+                .flatMap(found -> found.map(MetaProperties::clusterId).stream())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Writes the final broker id and the cluster id to every directory that can be read. */

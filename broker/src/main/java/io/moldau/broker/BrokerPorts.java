@@ -2,18 +2,18 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.controller.store.MeasuredStore;
 import io.moldau.controller.store.MetadataStore;
-import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.SecurityPort;
 import io.moldau.protocol.transport.Transport;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything outside the broker that it uses. The caller that starts the broker provides these and closes them after
@@ -25,7 +25,8 @@ import java.util.random.RandomGenerator;
  * @param networkLoops the loops on which {@code transport} puts accepted connections
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
  * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
- * @param store reports on {@code controllerLoop}
+ * @param quorumThread writes the log of the quorum, and nothing else
+ * @param givenStore reports on {@code controllerLoop}; null without ZooKeeper: the broker builds the quorum's store
  * @param disks one per log directory
  * @param hostName the machine's name, advertised where a listener names no host; called on a background thread, and may
  *     block
@@ -43,9 +44,10 @@ public record BrokerPorts(
         List<? extends Loop> partitionLoops,
         Background background,
         Background jobThreads,
+        Background quorumThread,
         Transport transport,
         SecurityPort security,
-        MetadataStore store,
+        @Nullable MetadataStore givenStore,
         List<Disk> disks,
         Supplier<String> hostName,
         String bootId,
@@ -54,8 +56,13 @@ public record BrokerPorts(
         Consumer<String> exit,
         LogLevels logLevels) {
 
-    /** A copy whose store records request metrics. */
-    BrokerPorts measured(StoreMetrics metrics) {
+    /** The store that the broker uses, once {@link Startup} has chosen it. */
+    MetadataStore store() {
+        return Objects.requireNonNull(givenStore);
+    }
+
+    /** A copy with another store. */
+    BrokerPorts with(MetadataStore store) {
         return new BrokerPorts(
                 clock,
                 random,
@@ -64,9 +71,10 @@ public record BrokerPorts(
                 partitionLoops,
                 background,
                 jobThreads,
+                quorumThread,
                 transport,
                 security,
-                new MeasuredStore(store, clock, metrics),
+                store,
                 disks,
                 hostName,
                 bootId,

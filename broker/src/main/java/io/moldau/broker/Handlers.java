@@ -71,6 +71,7 @@ import io.moldau.controller.store.ConfigWriter;
 import io.moldau.protocol.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The handlers of every API that this broker offers. */
@@ -89,6 +90,7 @@ record Handlers(
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
         RelationGraph relations,
+        Optional<QuorumGraph> quorum,
         ControlPlane control) {
 
     List<ApiHandler<?>> all() {
@@ -104,6 +106,7 @@ record Handlers(
                         transactions.handlers(partitions, creation),
                         relations.handlers(),
                         controllerHandlers(),
+                        quorum.stream().<ApiHandler<?>>map(QuorumGraph::handler).toList(),
                         control.handlers())
                 .flatMap(List::stream)
                 .toList();

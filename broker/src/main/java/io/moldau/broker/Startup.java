@@ -5,8 +5,11 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.controller.membership.BrokerIds;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
+import io.moldau.controller.store.MeasuredStore;
+import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -19,19 +22,34 @@ final class Startup {
 
     private final BrokerConfig config;
     private final BrokerPorts ports;
+    private final Optional<QuorumGraph> quorum;
     private final Consumer<Broker> created;
     private final StoreMetrics storeMetrics = new StoreMetrics();
     private final BrokerLifecycle membership;
 
-    Startup(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
+    private Startup(BrokerConfig config, BrokerPorts ports, Optional<QuorumGraph> quorum, Consumer<Broker> created) {
+        this.quorum = quorum;
         this.config = config;
-        this.ports = ports.measured(storeMetrics);
+        this.ports = ports.with(new MeasuredStore(store(config, ports, quorum), ports.clock(), storeMetrics));
         this.created = created;
         this.membership = new BrokerLifecycle(this.ports.store(), ports.controllerLoop(), ports.random());
     }
 
-    CompletableFuture<Broker> run() {
-        return CompletableFuture.completedFuture(true).thenComposeAsync(begin -> start(), ports.controllerLoop());
+    static CompletableFuture<Broker> run(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
+        return CompletableFuture.completedFuture(Optional.<QuorumGraph>empty())
+                .thenComposeAsync(
+                        none -> config.quorum().enabled()
+                                ? QuorumGraph.open(config, ports)
+                                        .thenCompose(quorum ->
+                                                new Startup(config, ports, Optional.of(quorum), created).start())
+                                : new Startup(config, ports, none, created).start(),
+                        ports.controllerLoop());
+    }
+
+    private static MetadataStore store(BrokerConfig config, BrokerPorts ports, Optional<QuorumGraph> quorum) {
+        return config.usesZooKeeper()
+                ? ports.store()
+                : quorum.orElseThrow().quorum().store();
     }
 
     private CompletableFuture<Broker> start() {
@@ -44,7 +62,9 @@ final class Startup {
 
     private CompletableFuture<String> clusterId() {
         CompletableFuture<String> known = StartupSteps.storeRequest(membership::start);
-        int timeoutMs = config.zooKeeper().connectionTimeoutMs();
+        int timeoutMs = config.quorum().enabled()
+                ? config.quorum().connectionTimeoutMs()
+                : config.zooKeeper().connectionTimeoutMs();
         Loop.Timer timer = ports.controllerLoop()
                 .schedule(
                         timeoutMs, () -> known.completeExceptionally(new StartupException(timeoutMessage(timeoutMs))));
@@ -53,6 +73,9 @@ final class Startup {
 
     private String timeoutMessage(int timeoutMs) {
         String after = " does not answer within " + timeoutMs + " ms: ";
+        if (!config.usesZooKeeper()) {
+            return "the quorum" + after + "start a majority of quorum.voters, or all of them for a new cluster";
+        }
         return config.zooKeeper().embedded()
                 ? "the embedded ZooKeeper" + after + "is the machine overloaded?"
                 : "ZooKeeper at " + config.zooKeeper().servers() + after
@@ -70,7 +93,8 @@ final class Startup {
                             identity.claim(id, clusterId);
                             return id;
                         })))
-                .thenCompose(id -> create(id, clusterId));
+                .thenCompose(id -> StartupSteps.ifPresent(quorum, graph -> graph.onIdentified(clusterId, ports.store()))
+                        .thenCompose(done -> create(id, clusterId)));
     }
 
     /**
@@ -86,7 +110,15 @@ final class Startup {
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenApply(security -> {
                             Broker broker = new Broker(
-                                    brokerId, clusterId, configs, security, feed, ports, storeMetrics, membership);
+                                    brokerId,
+                                    clusterId,
+                                    configs,
+                                    security,
+                                    feed,
+                                    ports,
+                                    storeMetrics,
+                                    membership,
+                                    quorum);
                             created.accept(broker);
                             return broker;
                         }));

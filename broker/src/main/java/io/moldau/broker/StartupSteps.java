@@ -3,10 +3,12 @@ package io.moldau.broker;
 import io.moldau.controller.store.Outcome;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,11 @@ final class StartupSteps {
             }
         });
         return step;
+    }
+
+    /** A step of a part that the broker may not have. */
+    static <P> CompletableFuture<?> ifPresent(Optional<P> part, Function<P, CompletableFuture<?>> step) {
+        return part.isPresent() ? step.apply(part.get()) : CompletableFuture.completedFuture(true);
     }
 
     /** A blocking call on a background thread. */

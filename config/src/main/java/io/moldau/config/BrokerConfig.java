@@ -21,6 +21,7 @@ public record BrokerConfig(
         int brokerId,
         @Nullable String rack,
         ZooKeeperConfig zooKeeper,
+        QuorumConfig quorum,
         NetworkConfig network,
         StorageConfig storage,
         ReplicationConfig replication,
@@ -45,9 +46,8 @@ public record BrokerConfig(
         validation.throwIfRefused();
         Settings settings = Settings.of(KeyTable.broker(), withBothIds(withoutRuntimeKeys(properties)));
         if (!settings.getList("process.roles").isEmpty()) {
-            validation.problem(
-                    "process.roles: Moldau keeps its metadata in ZooKeeper and has no such roles; remove the key"
-                            + " and set zookeeper.connect, or leave both out for an embedded ZooKeeper");
+            validation.problem("process.roles: Moldau has no such roles; remove the key and set zookeeper.connect or"
+                    + " quorum.voters, or leave all out for an embedded ZooKeeper");
         }
         BrokerConfig config = of(settings, settings, validation);
         config.contradiction().ifPresent(validation::problem);
@@ -57,12 +57,14 @@ public record BrokerConfig(
 
     /** @param shown all settings, for DescribeConfigs; {@code settings} lacks those that cannot take effect */
     private static BrokerConfig of(Settings shown, Settings settings, ConfigValidation validation) {
+        NetworkConfig network = NetworkConfig.of(settings, validation);
         return new BrokerConfig(
                 shown,
                 brokerId(settings, validation),
                 settings.findString("broker.rack"),
                 ZooKeeperConfig.of(settings, validation),
-                NetworkConfig.of(settings, validation),
+                QuorumConfig.of(settings, network, validation),
+                network,
                 StorageConfig.of(settings, validation),
                 ReplicationConfig.of(settings, validation),
                 ThrottleConfig.of(settings),
@@ -79,6 +81,17 @@ public record BrokerConfig(
     /** Describes topic defaults that are individually valid but contradict each other; empty if there are none. */
     public Optional<String> contradiction() {
         return settings.orderProblem("log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
+    }
+
+    /** Whether the broker connects to ZooKeeper; beside a quorum only if {@code zookeeper.connect} is set. */
+    public boolean usesZooKeeper() {
+        return !quorum.enabled() || !zooKeeper.embedded();
+    }
+
+    /** How long the session with the metadata store may outlive its process. */
+    public int sessionTimeoutMs() {
+        return Math.max(
+                usesZooKeeper() ? zooKeeper.sessionTimeoutMs() : 0, quorum.enabled() ? quorum.sessionTimeoutMs() : 0);
     }
 
     /** Sets both broker.id and node.id, as Kafka does; broker.id wins if they differ. */

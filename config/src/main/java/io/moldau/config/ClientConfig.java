@@ -79,18 +79,10 @@ public record ClientConfig(
             if (text.isEmpty()) {
                 continue; // Kafka's clients ignore extra commas, too
             }
-            int colon = text.lastIndexOf(':');
-            try {
-                String host = text.substring(0, colon);
-                int port = Integer.parseInt(text.substring(colon + 1));
-                if (host.isBlank() || port < 1 || port > 65_535) {
-                    throw new NumberFormatException(text);
-                }
-                boolean bracketed = host.startsWith("[") && host.endsWith("]");
-                servers.add(new HostPort(bracketed ? host.substring(1, host.length() - 1) : host, port));
-            } catch (NumberFormatException | IndexOutOfBoundsException e) {
-                validation.problem("bootstrap.servers=" + text + ": must be host:port");
-            }
+            HostPort.parse(text)
+                    .ifPresentOrElse(
+                            servers::add,
+                            () -> validation.problem("bootstrap.servers=" + text + ": must be host:port"));
         }
         if (servers.isEmpty() && validation.clean()) {
             validation.problem("bootstrap.servers=: must name at least one broker, such as localhost:9092");

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,13 @@ public record NetworkConfig(
         int maxFetchBytes) {
 
     private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|[0-9a-f]+(:[0-9a-f]+){7}");
+
+    /** The inter-broker listener, as bound. */
+    public Optional<Endpoint> interBroker() {
+        return listeners.stream()
+                .filter(each -> each.listener().equals(interBrokerListener))
+                .findFirst();
+    }
 
     /** The maximum number of open connections from {@code address}. */
     public int maxConnectionsOf(String address) {

@@ -18,7 +18,7 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
 
     private static final Pattern CHROOT = Pattern.compile("(/[^/\\s]+)*");
 
-    /** Whether the broker starts an embedded ZooKeeper. */
+    /** Whether the broker starts an embedded ZooKeeper, if it {@link BrokerConfig#usesZooKeeper uses one}. */
     public boolean embedded() {
         return servers == null;
     }

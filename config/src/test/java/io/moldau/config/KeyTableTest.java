@@ -36,13 +36,18 @@ class KeyTableTest {
                         entry("moldau.http.messages.enable", "unknown to Kafka"),
                         entry("moldau.http.names", "unknown to Kafka"),
                         entry("moldau.http.port", "unknown to Kafka"),
+                        entry("moldau.quorum.connection.timeout.ms", "unknown to Kafka"),
+                        entry("moldau.quorum.session.timeout.ms", "unknown to Kafka"),
+                        entry("moldau.quorum.snapshot.entries", "unknown to Kafka"),
+                        entry("quorum.voters", "unknown to Kafka"),
                         entry("num.recovery.threads.per.data.dir", "1 -> 2"),
                         entry("replica.lag.time.max.ms", "30000 -> 10000"),
                         entry("socket.listen.backlog.size", "50 -> 4096"),
                         entry("zookeeper.session.timeout.ms", "18000 -> 6000"))));
         assertThat(KeyTable.broker().keys())
-                .filteredOn(key ->
-                        key.scope() != UpdateScope.RUNTIME_ONLY && !key.name().startsWith("moldau."))
+                .filteredOn(key -> key.scope() != UpdateScope.RUNTIME_ONLY
+                        && !key.name().startsWith("moldau.")
+                        && !key.name().equals(QuorumConfig.VOTERS))
                 .hasSize(329 + 3);
     }
 

@@ -178,6 +178,7 @@ public final class SimNode {
                 loops,
                 started.background(),
                 started.background(),
+                started.background(),
                 world.network().transport(host(), started, loops),
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
                 connected,

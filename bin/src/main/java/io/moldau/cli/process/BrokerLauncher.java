@@ -32,7 +32,7 @@ public interface BrokerLauncher {
         /** The advertised listeners. */
         List<Endpoint> advertised();
 
-        /** The ZooKeeper that it uses, embedded or not, as {@code zookeeper.connect} names it. */
+        /** The ZooKeeper that it uses, embedded or not, as {@code zookeeper.connect} names it; empty for none. */
         String zooKeeper();
 
         /** The address of its HTTP port; null without one. */

@@ -13,6 +13,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.SecurityProtocol;
+import io.moldau.config.ZooKeeperConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +70,7 @@ final class LocalBroker implements RunningBroker {
 
     private final Broker broker;
     private final NettyLoops loops;
-    private final ZkAddress address;
+    private final @Nullable ZkAddress address;
     private final @Nullable EmbeddedZooKeeper zooKeeper;
     private final @Nullable BrokerHttp http;
     private final JmxMetrics metrics;
@@ -76,7 +78,7 @@ final class LocalBroker implements RunningBroker {
     private LocalBroker(
             Broker broker,
             NettyLoops loops,
-            ZkAddress address,
+            @Nullable ZkAddress address,
             @Nullable EmbeddedZooKeeper zooKeeper,
             @Nullable BrokerHttp http) {
         this.broker = broker;
@@ -104,13 +106,11 @@ final class LocalBroker implements RunningBroker {
     }
 
     private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http) throws IOException {
-        EmbeddedZooKeeper zooKeeper = config.zooKeeper().embedded() ? startZooKeeper(config) : null;
+        EmbeddedZooKeeper zooKeeper =
+                config.usesZooKeeper() && config.zooKeeper().embedded() ? startZooKeeper(config) : null;
         NettyLoops loops = new NettyLoops(networkLoops(config), 1, NettyLoops.Placement.SHARED, END_PROCESS);
         try {
-            ZkAddress address = zooKeeper == null
-                    ? ZkAddress.parse(
-                            config.zooKeeper().servers() + config.zooKeeper().chroot())
-                    : zooKeeper.address();
+            ZkAddress address = zooKeeper == null ? configuredAddress(config.zooKeeper()) : zooKeeper.address();
             Broker broker = Broker.start(config, ports(config, loops, address), created -> {
                         if (http != null) {
                             http.watch(created);
@@ -128,7 +128,12 @@ final class LocalBroker implements RunningBroker {
         }
     }
 
-    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, ZkAddress address) throws IOException {
+    private static @Nullable ZkAddress configuredAddress(ZooKeeperConfig config) {
+        return config.servers() == null ? null : ZkAddress.parse(config.servers() + config.chroot());
+    }
+
+    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address)
+            throws IOException {
         List<Disk> disks = new ArrayList<>();
         for (String directory : config.storage().directories()) {
             disks.add(FileDisk.at(Path.of(directory)));
@@ -141,15 +146,18 @@ final class LocalBroker implements RunningBroker {
                 loops.partitions(),
                 loops.background(),
                 loops.jobThreads(),
+                loops.quorumThread(),
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 SystemSecurity.INSTANCE,
-                new ZkMetadataStore(
-                        loops.controller(),
-                        config.zooKeeper().embedded()
-                                ? ZkEnsemble.embedded(address)
-                                : ZkEnsemble.ofBroker(address, config.settings()),
-                        config.zooKeeper().sessionTimeoutMs(),
-                        config.zooKeeper().connectionTimeoutMs()),
+                address == null
+                        ? null
+                        : new ZkMetadataStore(
+                                loops.controller(),
+                                config.zooKeeper().embedded()
+                                        ? ZkEnsemble.embedded(address)
+                                        : ZkEnsemble.ofBroker(address, config.settings()),
+                                config.zooKeeper().sessionTimeoutMs(),
+                                config.zooKeeper().connectionTimeoutMs()),
                 disks,
                 LocalBroker::hostName,
                 BootId.read(UUID.randomUUID().toString()),
@@ -207,7 +215,7 @@ final class LocalBroker implements RunningBroker {
 
     @Override
     public String zooKeeper() {
-        return address.toString();
+        return Objects.toString(address, "");
     }
 
     @Override

@@ -125,6 +125,7 @@ public final class ApiPermissions {
                     CONTROLLED_SHUTDOWN,
                     ALTER_PARTITION,
                     ALLOCATE_PRODUCER_IDS,
+                    QUORUM_SEND,
                     DESCRIBE_LOG_ENDS -> requires(CLUSTER_ACTION);
             case ELECT_LEADERS,
                     ALTER_PARTITION_REASSIGNMENTS,

@@ -24,6 +24,7 @@ final class BrokerRequests {
                     ALTER_PARTITION,
                     ALLOCATE_PRODUCER_IDS,
                     DESCRIBE_LOG_ENDS,
+                    QUORUM_SEND,
                     WRITE_TXN_MARKERS -> true;
             case ADD_PARTITIONS_TO_TXN -> version >= VERIFIES_SINCE;
             case FETCH -> FetchHandler.replicaId((FetchRequest) message) >= 0;

@@ -55,6 +55,16 @@ public final class Listeners {
      * @throws ConfigException that names each listener with a problem
      */
     public Listeners(BrokerConfig config, ScramCredentials credentials, SecurityPort port, Clock clock) {
+        this(config, config.network().listeners(), credentials, port, clock);
+    }
+
+    /** The same for some of the listeners. */
+    public Listeners(
+            BrokerConfig config,
+            List<Endpoint> endpoints,
+            ScramCredentials credentials,
+            SecurityPort port,
+            Clock clock) {
         this.credentials = credentials;
         this.port = port;
         this.clock = clock;
@@ -62,7 +72,7 @@ public final class Listeners {
         this.decrypted = decrypt(config);
         decrypted.requireSupported();
         List<String> problems = new ArrayList<>();
-        for (Endpoint endpoint : config.network().listeners()) {
+        for (Endpoint endpoint : endpoints) {
             if (endpoint.security() != SecurityProtocol.PLAINTEXT) {
                 boolean isInterBroker =
                         endpoint.listener().equals(config.network().interBrokerListener());

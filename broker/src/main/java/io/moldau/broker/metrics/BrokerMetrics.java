@@ -4,8 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.relations.Source;
 import io.moldau.broker.snapshot.Snapshots;
+import io.moldau.controller.store.raft.QuorumView;
+import io.moldau.protocol.metrics.Attributes;
+import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * All metrics of one broker. Reading a gauge may wait for the loops for a moment, so a loop must not read one: it asks
@@ -45,6 +49,19 @@ public final class BrokerMetrics {
     /** The relations over these metrics and over the connections, for the catalog. */
     public List<Source<?>> relations(int brokerId, SocketServer server, Loop controllerLoop) {
         return new TrafficRelations(brokerId, server, apis, topics, controllerLoop).sources();
+    }
+
+    /** Adds the metrics of the quorum, under the names that Kafka has in KRaft mode. */
+    public void addQuorum(Supplier<QuorumView> view, Clock clock) {
+        new MetricGroup(table, "kafka.server", "raft-metrics")
+                .attributes(new Attributes(clock)
+                        .value("current-state", () -> view.get().role())
+                        .value("current-leader", () -> (double) view.get().leaderId())
+                        .value("current-epoch", () -> (double) view.get().term())
+                        .value("high-watermark", () -> (double) view.get().appliedIndex())
+                        .value("number-of-voters", () -> (double) view.get().voters())
+                        .value("number-of-offline-voters", () ->
+                                (double) view.get().refusingVoters()));
     }
 
     /** Runs a task with each {@link #tick}. */

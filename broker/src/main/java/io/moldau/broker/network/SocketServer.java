@@ -113,8 +113,13 @@ public final class SocketServer {
      * @throws java.io.UncheckedIOException if an address cannot be bound; the other listeners are closed again
      */
     public void start(Map<String, ListenerSecurity> secured) {
+        start(config.listeners(), secured);
+    }
+
+    /** The same for some of the listeners. */
+    public void start(List<Endpoint> listeners, Map<String, ListenerSecurity> secured) {
         try {
-            for (Endpoint endpoint : config.listeners()) {
+            for (Endpoint endpoint : listeners) {
                 ListenerSecurity security = endpoint.security() == SecurityProtocol.PLAINTEXT
                         ? ListenerSecurity.PLAINTEXT
                         : Objects.requireNonNull(secured.get(endpoint.listener()));
@@ -135,9 +140,15 @@ public final class SocketServer {
                 LOG.info("listening on {}", endpoint.resolved(() -> "*", listener.port()));
             }
         } catch (RuntimeException e) {
-            bound.values().forEach(Transport.Listener::close);
+            unbind();
             throw e;
         }
+    }
+
+    /** Releases the ports; open connections stay. */
+    public void unbind() {
+        bound.values().forEach(Transport.Listener::close);
+        bound.clear();
     }
 
     /** Applies other limits to new connections; open ones stay. Any thread may call. */

@@ -1,12 +1,21 @@
 package io.moldau.protocol.security;
 
 import java.io.IOException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The client's end of one SASL mechanism (RFC 4422), with the client's credentials. Safe from any thread. */
 public interface ClientMechanism {
     /** The name in SaslHandshake, such as {@code SCRAM-SHA-512}. */
     String name();
+
+    /**
+     * For SCRAM, the credentials of the users whose passwords this mechanism is configured with: its own, and those in
+     * JAAS options {@code user_NAME}. Brokers admit each other with these before their quorum runs. Takes milliseconds.
+     */
+    default Map<String, ScramCredential> configuredUsers() {
+        return Map.of();
+    }
 
     /** Begins an authentication at the broker on that host. Does not block. */
     Exchange begin(String host);

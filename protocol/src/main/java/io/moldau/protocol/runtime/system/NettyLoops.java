@@ -40,6 +40,7 @@ public final class NettyLoops implements AutoCloseable {
     private final NettyLoopGroup controller;
     private final BackgroundThreads background;
     private final BackgroundThreads resolver;
+    private final BackgroundThreads quorumThread;
     private final BackgroundThreads jobThreads;
 
     /**
@@ -52,6 +53,7 @@ public final class NettyLoops implements AutoCloseable {
                 placement == Placement.SHARED ? network : new NettyLoopGroup("partition", partitionLoops, faults);
         this.controller = new NettyLoopGroup("controller", 1, faults);
         this.background = new BackgroundThreads("background", BACKGROUND_THREADS, BACKGROUND_QUEUE);
+        this.quorumThread = new BackgroundThreads("quorum-log", 1, BACKGROUND_QUEUE);
         this.resolver = new BackgroundThreads("resolver", 1, RESOLVER_QUEUE);
         this.jobThreads = BackgroundThreads.lowPriority("job", JOB_THREADS, JOB_QUEUE);
     }
@@ -81,6 +83,11 @@ public final class NettyLoops implements AutoCloseable {
         return background;
     }
 
+    /** A thread for the log of the quorum, so that no commit waits for the work on partitions. */
+    public Background quorumThread() {
+        return quorumThread;
+    }
+
     /**
      * Threads of low priority for scans and audits. Separate from the {@link #background} threads, so that no fsync
      * waits for them.
@@ -102,6 +109,7 @@ public final class NettyLoops implements AutoCloseable {
     public void close() {
         jobThreads.close();
         background.close();
+        quorumThread.close();
         resolver.close();
         controller.close();
         if (partitions != network) {

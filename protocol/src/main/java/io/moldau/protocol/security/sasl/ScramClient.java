@@ -7,7 +7,10 @@ import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ScramCredential;
 import io.moldau.protocol.security.ScramMechanism;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,8 @@ final class ScramClient implements ClientMechanism {
     /** Bounds the work that a broker can demand. Credentials written directly to ZooKeeper may exceed 16,384. */
     private static final int MAX_ITERATIONS = 100_000;
 
+    private static final String USER_PREFIX = "user_";
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Keys(byte[] clientKey, ScramCredential credential) {}
 
@@ -26,6 +31,7 @@ final class ScramClient implements ClientMechanism {
     private final String user;
     private final String password;
     private final boolean isToken;
+    private final Map<String, String> options;
 
     /** Every broker sends the same salt for a user, so one derivation serves all connections. */
     private volatile @Nullable Keys lastKeys;
@@ -36,7 +42,8 @@ final class ScramClient implements ClientMechanism {
         // Kafka takes the credentials from either module.
         user = jaas.required("username", Jaas.SCRAM, Jaas.PLAIN);
         password = jaas.required("password", Jaas.SCRAM, Jaas.PLAIN);
-        isToken = Boolean.parseBoolean(jaas.options(Jaas.SCRAM, Jaas.PLAIN).get("tokenauth"));
+        options = jaas.options(Jaas.SCRAM, Jaas.PLAIN);
+        isToken = Boolean.parseBoolean(options.get("tokenauth"));
     }
 
     @Override
@@ -47,6 +54,26 @@ final class ScramClient implements ClientMechanism {
     @Override
     public Exchange begin(String host) {
         return new ScramExchange();
+    }
+
+    @Override
+    public Map<String, ScramCredential> configuredUsers() {
+        Map<String, ScramCredential> users = new TreeMap<>();
+        options.forEach((name, value) -> {
+            if (name.startsWith(USER_PREFIX) && !value.isEmpty()) {
+                users.put(name.substring(USER_PREFIX.length()), newCredential(value));
+            }
+        });
+        if (!isToken) {
+            users.put(user, newCredential(password));
+        }
+        return users;
+    }
+
+    private ScramCredential newCredential(String ofPassword) {
+        byte[] salt = nonces.get().getBytes(StandardCharsets.UTF_8);
+        int iterations = ScramMechanism.MIN_ITERATIONS;
+        return mechanism.credential(mechanism.saltedPassword(ofPassword, salt, iterations), salt, iterations);
     }
 
     private Keys keys(byte[] salt, int iterations) {

@@ -1,0 +1,200 @@
+package io.moldau.broker;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.RequestDispatcher;
+import io.moldau.broker.api.control.InterBrokerOnly;
+import io.moldau.broker.api.control.QuorumSendHandler;
+import io.moldau.broker.api.security.RefusedApi;
+import io.moldau.broker.authentication.Listeners;
+import io.moldau.broker.control.QuorumChannels;
+import io.moldau.broker.credentials.BrokerUsers;
+import io.moldau.broker.log.disk.DirectoryLock;
+import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.metadata.CurrentBrokerConfig;
+import io.moldau.broker.network.RequestHandler;
+import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.txn.FinalizedFeatures;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.Endpoint;
+import io.moldau.config.QuorumConfig;
+import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.raft.Quorum;
+import io.moldau.controller.store.raft.QuorumContext;
+import io.moldau.controller.store.raft.QuorumNetwork;
+import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.protocol.transport.ConnectionOptions;
+import io.moldau.protocol.transport.client.Dialer;
+import io.moldau.protocol.transport.client.RpcOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a broker's graph that takes part in the quorum. On the controller loop.
+ *
+ * <p>The broker's listeners need settings, credentials and ACLs from the store, and the store needs the inter-broker
+ * listener. So a provisional server binds that listener first, with the static configuration and for the quorum alone.
+ * It hands the port to the broker's server, and keeps the connections that it has.
+ */
+final class QuorumGraph {
+    private static final String CLIENT_ID = "moldau-quorum";
+    /** The log store takes the lock of the directory only later. */
+    private static final String LOCK_NAME = ".quorum.lock";
+
+    private static final int DIAL_TIMEOUT_MS = 2_000;
+    private static final int REQUEST_TIMEOUT_MS = 10_000;
+    private static final int MAX_REQUESTS_IN_FLIGHT = 32;
+    private static final int SNAPSHOT_CHUNK_BYTES = 256 * 1024;
+    private static final long MAJORITY_CHECK_MS = 50;
+
+    private final BrokerPorts ports;
+    private final BrokerUsers users;
+    private final Listeners listeners;
+    private final Quorum quorum;
+    private final ApiHandler<?> handler;
+    private final SocketServer provisional;
+    private final DirectoryLock lock;
+    private volatile @Nullable String clusterId;
+
+    /** Blocks. */
+    private QuorumGraph(BrokerConfig config, BrokerPorts ports) throws IOException {
+        this.ports = ports;
+        this.clusterId =
+                BrokerIdentity.read(ports.disks(), config.brokerId(), null).clusterId();
+        this.users = new BrokerUsers(config, ports.security());
+        this.listeners = new Listeners(
+                config, List.of(config.network().interBroker().orElseThrow()), users, ports.security(), ports.clock());
+        RpcOptions options = new RpcOptions(
+                CLIENT_ID,
+                DIAL_TIMEOUT_MS,
+                REQUEST_TIMEOUT_MS,
+                MAX_REQUESTS_IN_FLIGHT,
+                ConnectionOptions.defaults(),
+                listeners.interBroker());
+        Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
+        this.quorum = new Quorum(
+                context(config, ports, new QuorumChannels(dialer, () -> clusterId)), MicroRaftConsensus::new);
+        this.handler = new InterBrokerOnly<>(
+                new QuorumSendHandler(quorum, ports.controllerLoop(), config.authorizer(), () -> clusterId),
+                config.network());
+        this.provisional = new SocketServer(
+                config.network(),
+                ports.transport(),
+                ports.networkLoops(),
+                ports.clock(),
+                forQuorumAlone(handler, ports),
+                ports.heapBytes());
+        this.lock = ports.disks().get(0).lock(LOCK_NAME);
+        try {
+            provisional.start(config.network().interBroker().stream().toList(), listeners.secured());
+        } catch (RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /** Binds the inter-broker listener and joins the quorum, without waiting for a leader. */
+    static CompletableFuture<QuorumGraph> open(BrokerConfig config, BrokerPorts ports) {
+        return StartupSteps.inBackground(
+                        ports.background(), ports.controllerLoop(), () -> new QuorumGraph(config, ports))
+                .thenApply(graph -> {
+                    graph.quorum.start();
+                    return graph;
+                });
+    }
+
+    private static QuorumContext context(BrokerConfig config, BrokerPorts ports, QuorumNetwork network) {
+        Endpoint bound = config.network().interBroker().orElseThrow();
+        Endpoint advertised = config.network().advertised().stream()
+                .filter(endpoint -> endpoint.listener().equals(bound.listener()))
+                .findFirst()
+                .orElseThrow()
+                .resolved(ports.hostName(), bound.port());
+        QuorumConfig settings = config.quorum();
+        return new QuorumContext(
+                config.brokerId(),
+                advertised.address(),
+                settings.voters(),
+                settings.sessionTimeoutMs(),
+                settings.snapshotEntries(),
+                SNAPSHOT_CHUNK_BYTES,
+                ports.controllerLoop(),
+                ports.quorumThread(),
+                ports.clock(),
+                ports.random(),
+                () -> new QuorumLog(ports.disks().get(0)),
+                network,
+                ports.exit());
+    }
+
+    /** Other clients get no list of APIs: they would give up on a broker that offers so few. */
+    private static RequestHandler forQuorumAlone(ApiHandler<?> handler, BrokerPorts ports) {
+        List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
+        handlers.add(handler);
+        RequestHandler dispatcher = new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes());
+        return request -> {
+            if (CLIENT_ID.equals(request.header().clientId())) {
+                dispatcher.handle(request);
+            } else {
+                request.disconnect("the broker is starting");
+            }
+        };
+    }
+
+    Quorum quorum() {
+        return quorum;
+    }
+
+    /** For the broker's server. */
+    ApiHandler<?> handler() {
+        return handler;
+    }
+
+    /**
+     * The store answers, and the log directories belong to its cluster: makes sure that it knows the brokers' users.
+     */
+    CompletableFuture<Void> onIdentified(String id, MetadataStore store) {
+        clusterId = id;
+        return CompletableFuture.allOf(users.names().stream()
+                .map(user ->
+                        StartupSteps.<Map<String, String>>storeRequest(done -> users.storeIfAbsent(user, store, done)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Frees the port for the broker's server. New connections to others use the current certificates from now on. */
+    CompletableFuture<Boolean> releasePort(CurrentBrokerConfig config) {
+        Runnable reload = listeners.keepCurrent(config, ports.background(), ports.controllerLoop());
+        config.listen(changed -> reload.run());
+        return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
+            provisional.unbind();
+            return true;
+        });
+    }
+
+    /** Completes a step that needs a commit as soon as none is possible, as when a whole cluster stops. */
+    void skipWithoutMajority(CompletableFuture<Void> step) {
+        if (quorum.view().lacksMajority()) {
+            step.complete(null);
+        } else if (!step.isDone()) {
+            ports.controllerLoop().schedule(MAJORITY_CHECK_MS, () -> skipWithoutMajority(step));
+        }
+    }
+
+    /** Leaves the quorum. Once the port is closed, the others elect a leader and end the session without a timeout. */
+    CompletableFuture<?> close() {
+        return CompletableFuture.allOf(
+                provisional.close(0),
+                StartupSteps.call(done -> ports.controllerLoop()
+                        .run(() -> quorum.close(() -> ports.quorumThread()
+                                .run(
+                                        () -> {
+                                            lock.close();
+                                            return true;
+                                        },
+                                        ports.controllerLoop(),
+                                        done)))));
+    }
+}

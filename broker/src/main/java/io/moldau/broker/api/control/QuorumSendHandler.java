@@ -1,0 +1,81 @@
+package io.moldau.broker.api.control;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
+import io.moldau.config.AuthorizerConfig;
+import io.moldau.controller.store.raft.Quorum;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.QuorumSendRequest;
+import io.moldau.protocol.message.QuorumSendResponse;
+import io.moldau.protocol.runtime.Loop;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles QuorumSend: a message of another broker's part in the quorum. With an authorizer only super users may send
+ * one: the quorum has to run before the ACLs are known, and its messages can change them.
+ */
+public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
+    private final Quorum quorum;
+    private final Loop loop;
+    private final AuthorizerConfig authorizer;
+    private final Supplier<@Nullable String> clusterId;
+
+    /**
+     * @param loop the store's loop
+     * @param clusterId null while it is unknown; any thread
+     */
+    public QuorumSendHandler(
+            Quorum quorum, Loop loop, AuthorizerConfig authorizer, Supplier<@Nullable String> clusterId) {
+        this.quorum = quorum;
+        this.loop = loop;
+        this.authorizer = authorizer;
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.QUORUM_SEND;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public boolean isPipelined() {
+        return true;
+    }
+
+    /** So that a message counts as request memory while it waits for the store's loop. */
+    @Override
+    public boolean keepsFrame() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, QuorumSendRequest message) {
+        if (authorizer.enabled()
+                && !authorizer
+                        .superUsers()
+                        .contains(request.identity().principal().toString())) {
+            throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        }
+        String own = clusterId.get();
+        if (own != null && message.clusterId() != null && !own.equals(message.clusterId())) {
+            throw new ApiException(ErrorCode.INCONSISTENT_CLUSTER_ID);
+        }
+        request.on(loop)
+                .execute(() -> request.respond(
+                        new QuorumSendResponse(quorum.receive(message.message()).code())));
+    }
+
+    @Override
+    public ApiMessage failure(QuorumSendRequest message, ApiException error) {
+        return new QuorumSendResponse(error.error().code());
+    }
+}

@@ -1,0 +1,63 @@
+package io.moldau.config;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The Raft quorum that keeps the cluster's metadata in place of ZooKeeper.
+ *
+ * @param voters the inter-broker listeners of the voters, by broker id; empty without a quorum
+ * @param sessionTimeoutMs the quorum removes a broker that sent no heartbeat for this long
+ * @param connectionTimeoutMs how long a starting broker waits for a leader
+ * @param snapshotEntries the entries of the log from one snapshot to the next, at most
+ */
+public record QuorumConfig(
+        Map<Integer, HostPort> voters, int sessionTimeoutMs, int connectionTimeoutMs, int snapshotEntries) {
+    static final String VOTERS = "quorum.voters";
+
+    private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@(.*)");
+
+    /** Whether the broker takes part in a quorum. */
+    public boolean enabled() {
+        return !voters.isEmpty();
+    }
+
+    static QuorumConfig of(Settings settings, NetworkConfig network, ConfigValidation validation) {
+        Map<Integer, HostPort> voters = new TreeMap<>();
+        for (String text : settings.getList(VOTERS)) {
+            Matcher voter = VOTER.matcher(text);
+            HostPort address = voter.matches() ? HostPort.parse(voter.group(2)).orElse(null) : null;
+            if (address == null) {
+                validation.problem(VOTERS + "=" + text + ": must be id@host:port");
+            } else if (voters.containsValue(address) || voters.put(Integer.valueOf(voter.group(1)), address) != null) {
+                validation.problem(VOTERS + "=" + text + ": another voter has the same id or address");
+            }
+        }
+        if (!voters.isEmpty()) {
+            requireWhatTheStoreWouldTell(settings, network, validation);
+        }
+        return new QuorumConfig(
+                Collections.unmodifiableMap(voters),
+                settings.getInt("moldau.quorum.session.timeout.ms"),
+                settings.getInt("moldau.quorum.connection.timeout.ms"),
+                settings.getInt("moldau.quorum.snapshot.entries"));
+    }
+
+    private static void requireWhatTheStoreWouldTell(
+            Settings settings, NetworkConfig network, ConfigValidation validation) {
+        if (settings.getInt("broker.id") < 0) {
+            validation.problem(VOTERS + ": needs broker.id");
+        }
+        if (network.interBroker().stream().anyMatch(listener -> listener.port() == 0)) {
+            validation.problem(VOTERS + ": needs a port other than 0 for listener " + network.interBrokerListener());
+        }
+        if (!settings.getString("authorizer.class.name").isEmpty()
+                && settings.getString(AuthorizerConfig.SUPER_USERS).isBlank()) {
+            validation.problem(VOTERS
+                    + ": needs the principals of the brokers in super.users, because the ACLs are in the quorum");
+        }
+    }
+}
