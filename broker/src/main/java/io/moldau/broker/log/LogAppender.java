@@ -66,14 +66,18 @@ final class LogAppender {
         }
         batch.setBaseOffset(state.end());
         batch.setPartitionLeaderEpoch(leaderEpoch);
-        append(batch, config.segments(), nowMs);
+        state.append(
+                batch.buffer().slice(batch.position(), batch.sizeInBytes()),
+                rollsBefore(batch, config.segments(), nowMs),
+                config.segments(),
+                nowMs);
         flushIfDue(config);
         return new AppendResult(
                 batch.baseOffset(), batch.lastOffset(), logAppendTime ? nowMs : RecordBatch.NO_TIMESTAMP, false);
     }
 
     /**
-     * Appends the leader's batches unchanged.
+     * Appends the leader's batches unchanged, with one write for those that continue the active segment.
      *
      * @return the number of bytes appended; 0 while a truncation is pending
      */
@@ -82,43 +86,62 @@ final class LogAppender {
         if (state.durability().isTruncationPending()) {
             return 0;
         }
+        TopicConfig.Segments limits = config.segments();
         var walk = new RecordBatches(batches);
-        int appended = 0;
-        while (walk.next()) {
-            RecordBatch batch = walk.batch();
+        RecordBatch batch = walk.batch();
+        boolean more = walk.next();
+        while (more) {
             if (batch.baseOffset() < state.end()) {
-                state.beginBelowStart(batch, config.segments(), nowMs);
+                state.beginBelowStart(batch, limits, nowMs);
             }
-            append(batch, config.segments(), nowMs);
-            appended += batch.sizeInBytes();
+            boolean roll = rollsBefore(batch, limits, nowMs);
+            // The first batch of a segment goes alone, as the segment's age counts from it.
+            boolean alone = roll || state.segments().active().sizeInBytes() == 0;
+            int from = batch.position();
+            int count = 0;
+            int bytes = 0;
+            long nextOffset;
+            do {
+                count++;
+                bytes += batch.sizeInBytes();
+                nextOffset = batch.nextOffset();
+                more = walk.next();
+            } while (more && !alone && batch.baseOffset() >= nextOffset && hasRoom(batch, count, bytes, limits, nowMs));
+            state.append(batches.slice(from, bytes), roll, limits, nowMs);
         }
         flushIfDue(config);
-        return appended;
+        return walk.nextPosition() - batches.position();
     }
 
-    private void append(RecordBatch batch, TopicConfig.Segments limits, long nowMs) {
-        boolean roll;
-        try {
-            roll = mustRollBefore(batch, limits, nowMs);
-        } catch (IOException e) {
-            throw context.dir().fail("appending to " + context.partition(), e);
-        }
+    /** Decides whether the batch starts a new segment, and chooses that segment's jitter. */
+    private boolean rollsBefore(RecordBatch batch, TopicConfig.Segments limits, long nowMs) {
+        boolean roll = !hasRoom(batch, 0, 0, limits, nowMs);
         if (roll) {
             chooseJitter(limits);
         }
-        state.append(batch, roll, limits, nowMs);
+        return roll;
     }
 
-    /** Whether the active segment has no room for the batch: bytes, indexes, relative offsets or age. */
-    private boolean mustRollBefore(RecordBatch batch, TopicConfig.Segments limits, long nowMs) throws IOException {
+    /**
+     * Whether the active segment has room for the batch: bytes, indexes, relative offsets and age.
+     *
+     * @param pendingBatches that come before this one and are not written yet; each may take an index entry
+     * @param pendingBytes their size
+     */
+    private boolean hasRoom(
+            RecordBatch batch, int pendingBatches, int pendingBytes, TopicConfig.Segments limits, long nowMs) {
         Segment active = state.segments().active();
         if (active.isBeyondIndex(batch.lastOffset())) {
-            return true;
+            return false;
         }
-        return active.sizeInBytes() > 0
-                && (active.sizeInBytes() > limits.maxBytes() - batch.sizeInBytes()
-                        || active.indexesFull()
-                        || active.ageMs(cursor, batch.maxTimestamp(), nowMs) > limits.maxAgeMs() - jitterMs);
+        try {
+            return active.sizeInBytes() == 0
+                    || ((long) active.sizeInBytes() + pendingBytes + batch.sizeInBytes() <= limits.maxBytes()
+                            && active.freeIndexEntries() > pendingBatches
+                            && active.ageMs(cursor, batch.maxTimestamp(), nowMs) <= limits.maxAgeMs() - jitterMs);
+        } catch (IOException e) {
+            throw context.dir().fail("appending to " + context.partition(), e);
+        }
     }
 
     void chooseJitter(TopicConfig.Segments limits) {

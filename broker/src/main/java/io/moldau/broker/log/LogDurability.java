@@ -9,6 +9,7 @@ import io.moldau.broker.log.segment.SegmentList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Flushes a log and tracks its recovery point. Flushes run off the loop, one at a time; requests that arrive during a
@@ -58,6 +59,12 @@ final class LogDurability {
     private boolean directoryRequested;
 
     private boolean directoryDurable;
+
+    /** The active segment when the last flush began. That flush has forced the names of the segments up to it. */
+    private @Nullable Segment lastFlushedActive;
+
+    /** Whether a task on the loop is about to start the requested flush. */
+    private boolean flushPosted;
 
     /** @param recoveryPoint beyond {@code start} only if an earlier flush forced the directory as well */
     LogDurability(LogContext context, SegmentList segments, EpochLog epochs, long start, long recoveryPoint) {
@@ -111,8 +118,23 @@ final class LogDurability {
         }
         if (endOffset - recoveryPoint >= maxRecords || nowMs - unflushedSinceMs >= maxAgeMs) {
             unflushedSinceMs = nowMs;
-            flush(endOffset);
+            flushSoon(endOffset);
         }
+    }
+
+    /** Group commit: the batches that the loop has received by now share one flush. */
+    private void flushSoon(long endOffset) {
+        requestedOffset = Math.max(requestedOffset, endOffset);
+        if (flushing || flushPosted) {
+            return;
+        }
+        flushPosted = true;
+        context.loop().execute(() -> {
+            flushPosted = false;
+            if (!context.isClosed()) {
+                flush(recoveryPoint);
+            }
+        });
     }
 
     /** Requests that everything below {@code endOffset} becomes durable; returns at once. */
@@ -129,15 +151,19 @@ final class LogDurability {
             handles = handles(target);
         } catch (IOException e) {
             context.dir().fail("flushing " + context.partition(), e);
+            onFlushed.run();
             return;
         }
         flushing = true;
+        boolean hasNewFiles =
+                segments.active() != lastFlushedActive || handles.stream().anyMatch(FlushHandle::hasTransactionIndex);
+        lastFlushedActive = segments.active();
         // After a failed sync it is unknown what is on disk: the directory goes offline, and no sync is repeated.
         context.inBackground(
                 "flushing",
                 () -> {
                     long startNs = context.clock().nanos();
-                    force(handles, withDirectory);
+                    force(handles, withDirectory, hasNewFiles);
                     context.services().flushes().accept((context.clock().nanos() - startNs) / 1_000);
                     return target;
                 },
@@ -181,14 +207,14 @@ final class LogDurability {
         return handles;
     }
 
-    private void force(List<FlushHandle> handles, boolean withDirectory) throws IOException {
+    private void force(List<FlushHandle> handles, boolean withDirectory, boolean hasNewFiles) throws IOException {
         try {
             for (FlushHandle handle : handles) {
                 handle.force();
             }
             if (withDirectory) {
                 forceDirectory();
-            } else {
+            } else if (hasNewFiles) {
                 context.disk().syncDirectory(context.directory());
             }
         } finally {
@@ -200,7 +226,7 @@ final class LogDurability {
     void flushNow(long endOffset) throws IOException {
         epochs.close();
         if (endOffset > recoveryPoint) {
-            force(handles(endOffset), !directoryDurable);
+            force(handles(endOffset), !directoryDurable, true);
             raiseRecoveryPoint(endOffset);
         }
     }

@@ -74,11 +74,9 @@ final class LogReader {
             if (segment.baseOffset() >= upperOffset) {
                 break;
             }
-            int end = segment.endPositionBelow(cursor, upperOffset);
-            if (segment.seek(cursor, offset)) {
-                return cursor.position() < end
-                        ? segment.slice(cursor, maxBytes, end, wholeFirstBatch)
-                        : LogSlice.empty(offset);
+            LogSlice slice = segment.read(cursor, offset, maxBytes, upperOffset, wholeFirstBatch);
+            if (slice != null) {
+                return slice;
             }
         }
         return LogSlice.empty(offset);

@@ -10,6 +10,7 @@ import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.runtime.BrokenStateException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -110,35 +111,32 @@ final class LogState {
     }
 
     /**
-     * Appends a batch whose offsets follow the log's end, in one write. Allocates nothing per record.
+     * Appends whole batches whose offsets follow the log's end, in one write. Allocates nothing per record.
      *
-     * @param roll whether the batch starts a new segment
+     * @param roll whether the first batch starts a new segment
      */
-    void append(RecordBatch batch, boolean roll, TopicConfig.Segments limits, long nowMs) {
-        ByteBuffer buffer = batch.buffer();
-        int oldPosition = buffer.position();
-        int oldLimit = buffer.limit();
+    void append(ByteBuffer batches, boolean roll, TopicConfig.Segments limits, long nowMs) {
         try {
             if (roll) {
-                roll(batch.baseOffset(), limits, nowMs);
+                roll(new RecordBatch().wrap(batches, batches.position()).baseOffset(), limits, nowMs);
             }
-            buffer.limit(batch.position() + batch.sizeInBytes()).position(batch.position());
             Segment active = segments.active();
-            active.write(buffer, limits.indexIntervalBytes());
-            // The batch is in the file: advance the end offset before anything else can fail, or the next batch would
-            // reuse its offsets (KAFKA-7866).
-            end = batch.nextOffset();
-            active.added(batch, nowMs, limits.indexIntervalBytes());
-            producers.appended(batch, active);
-            epochs.appended(batch.partitionLeaderEpoch(), Math.max(batch.baseOffset(), start));
+            var written = new RecordBatches(batches);
+            active.write(batches, limits.indexIntervalBytes());
+            while (written.next()) {
+                RecordBatch batch = written.batch();
+                // Advance the end before anything else can fail, or the next batch would reuse offsets (KAFKA-7866).
+                end = batch.nextOffset();
+                active.added(batch, nowMs, limits.indexIntervalBytes());
+                producers.appended(batch, active);
+                epochs.appended(batch.partitionLeaderEpoch(), Math.max(batch.baseOffset(), start));
+            }
             durability.appended();
         } catch (IOException e) {
             throw context.dir().fail("appending to " + context.partition(), e);
         } catch (RuntimeException e) {
             // The files and this state may differ now, so failing just this request is not enough.
             throw e instanceof ApiException ? e : new BrokenStateException("the log of " + context.partition(), e);
-        } finally {
-            buffer.limit(oldLimit).position(oldPosition);
         }
     }
 

@@ -39,8 +39,9 @@ public final class OffsetIndex extends IndexFile {
         return rising && relativeOffset(0) >= 0 && position(last) > 0 && position(last) < segmentBytes;
     }
 
-    public boolean isFull() {
-        return entries() >= capacity();
+    /** How many more entries {@link #maybeAppend} adds. */
+    public int freeEntries() {
+        return Math.max(0, capacity() - entries());
     }
 
     /** The position of the last indexed batch that ends at or before {@code offset}; 0 if there is none. */
@@ -72,7 +73,7 @@ public final class OffsetIndex extends IndexFile {
 
     /** Adds an entry in the {@link #reserve reserved} room, unless the index is full. */
     public void maybeAppend(long lastOffset, int position) {
-        if (isFull()) {
+        if (freeEntries() == 0) {
             return;
         }
         putInt(0, Math.toIntExact(lastOffset - baseOffset));

@@ -43,9 +43,9 @@ public final class TimeIndex extends IndexFile {
                 && offset(last) < endOffset;
     }
 
-    /** Whether there is room only for the entry that sealing may add. */
-    public boolean isFull() {
-        return entries() >= capacity() - 1;
+    /** How many more entries fit, beside the one that sealing may add. */
+    public int freeEntries() {
+        return Math.max(0, capacity() - 1 - entries());
     }
 
     /** The largest timestamp in the index, or -1. */

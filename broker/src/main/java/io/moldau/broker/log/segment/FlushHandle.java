@@ -19,6 +19,11 @@ public final class FlushHandle implements AutoCloseable {
         this.transactions = transactions;
     }
 
+    /** Whether this flush includes the index of aborted transactions, whose file may be new. */
+    public boolean hasTransactionIndex() {
+        return transactions != null;
+    }
+
     /** Blocks until everything written before the call is on disk. Must not be repeated after it failed. */
     public void force() throws IOException {
         file.file().force();

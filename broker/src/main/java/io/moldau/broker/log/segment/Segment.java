@@ -7,6 +7,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,7 @@ public final class Segment {
                 disk,
                 SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG),
                 () -> indexes.isSealed() ? Access.READ : Access.WRITE);
-        this.search = new SegmentSearch(this, indexes);
+        this.search = new SegmentSearch(this, file, indexes);
         this.endOffset = baseOffset;
     }
 
@@ -110,8 +111,9 @@ public final class Segment {
         return transactions;
     }
 
-    public boolean indexesFull() {
-        return indexes.isFull();
+    /** How many more entries both indexes can take. */
+    public int freeIndexEntries() {
+        return indexes.freeEntries();
     }
 
     /** An exclusive bound on the offsets of all batches that start below {@code position}, from the index. */
@@ -171,26 +173,25 @@ public final class Segment {
      * @throws CorruptSegmentException if a batch on the way is damaged
      */
     public boolean seek(BatchCursor cursor, long offset) throws IOException {
-        return search.seek(file(), cursor, offset);
+        return search.seek(cursor, offset);
     }
 
     /**
-     * A slice that starts with the cursor's batch. It has that batch whole or nothing at all: a client that receives a
-     * piece of a batch concludes that its limits are too small, and gives up (KIP-74).
+     * The batches from the one that holds {@code offset} on, below {@code upperOffset}.
      *
-     * @param endPosition where the slice has to end: the start of a later batch, or the segment's end
      * @param wholeFirstBatch whether to include the first batch even if it is larger than {@code maxBytes}
+     * @return null if all batches end before {@code offset}
      */
+    public @Nullable LogSlice read(
+            BatchCursor cursor, long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch)
+            throws IOException {
+        return search.read(cursor, offset, maxBytes, upperOffset, wholeFirstBatch);
+    }
+
+    /** A slice from the cursor's batch up to {@code endPosition}, with the limits of {@link #read}. */
     public LogSlice slice(BatchCursor cursor, int maxBytes, int endPosition, boolean wholeFirstBatch)
             throws IOException {
-        int position = (int) cursor.position();
-        long firstOffset = cursor.batch().baseOffset();
-        if (maxBytes >= cursor.sizeInBytes()) {
-            return new LogSlice(file.retain(), firstOffset, position, Math.min(maxBytes, endPosition - position));
-        }
-        return wholeFirstBatch
-                ? new LogSlice(file.retain(), firstOffset, position, cursor.sizeInBytes())
-                : LogSlice.withheld(firstOffset);
+        return search.slice(cursor, maxBytes, endPosition, wholeFirstBatch);
     }
 
     /** The end of the batches below {@code offset}. */

@@ -5,6 +5,7 @@ import io.moldau.broker.log.index.OffsetIndex;
 import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The offset index and the time index of a segment, and the state needed to append to them. Owned by the segment. */
 final class SegmentIndexes {
@@ -22,6 +23,9 @@ final class SegmentIndexes {
 
     /** Whether the two fields above are known. A sealed segment loads them on demand. */
     private boolean maxTimestampKnown;
+
+    /** Null unless batches were added since the segment became active, or was truncated. */
+    private @Nullable RecentBatches recent;
 
     private SegmentIndexes(OffsetIndex offsets, TimeIndex times, boolean sealed) {
         this.offsets = offsets;
@@ -67,8 +71,8 @@ final class SegmentIndexes {
         return sealed;
     }
 
-    boolean isFull() {
-        return offsets.isFull() || times.isFull();
+    int freeEntries() {
+        return Math.min(offsets.freeEntries(), times.freeEntries());
     }
 
     boolean isMaxTimestampKnown() {
@@ -112,6 +116,10 @@ final class SegmentIndexes {
 
     /** Indexes the batch just appended at {@code position}, if the last entry is far enough back. */
     void added(RecordBatch header, int position, int intervalBytes) throws IOException {
+        if (recent == null) {
+            recent = new RecentBatches();
+        }
+        recent.add(header.baseOffset(), position);
         noteTimestamp(header);
         if (bytesSinceEntry > intervalBytes) {
             offsets.maybeAppend(header.lastOffset(), position);
@@ -119,6 +127,11 @@ final class SegmentIndexes {
             bytesSinceEntry = 0;
         }
         bytesSinceEntry += header.sizeInBytes();
+    }
+
+    /** The position of a recent batch with this base offset, or {@link RecentBatches#UNKNOWN}. */
+    int recentPosition(long offset) {
+        return recent == null ? RecentBatches.UNKNOWN : recent.positionOf(offset);
     }
 
     /**
@@ -135,6 +148,7 @@ final class SegmentIndexes {
 
     /** Removes the entries of the batches from this position and offset on. */
     void truncateTo(int position, long offset) throws IOException {
+        recent = null;
         offsets.truncateTo(position);
         times.truncateTo(offset);
     }
@@ -143,6 +157,7 @@ final class SegmentIndexes {
     void clear() throws IOException {
         unseal();
         close();
+        recent = null;
         offsets.clear();
         times.clear();
         bytesSinceEntry = 0;
@@ -159,6 +174,7 @@ final class SegmentIndexes {
         if (maxTimestampKnown && maxTimestamp > times.lastTimestamp()) {
             times.appendLast(maxTimestamp, maxTimestampOffset);
         }
+        recent = null;
         offsets.seal();
         times.seal();
         sealed = true;

@@ -3,6 +3,7 @@ package io.moldau.broker.log.segment;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,18 +18,53 @@ final class SegmentSearch {
     private static final int REBUILT_INDEX_INTERVAL_BYTES = 4096;
 
     private final Segment segment;
+    private final LazyFile batches;
     private final SegmentIndexes indexes;
 
-    SegmentSearch(Segment segment, SegmentIndexes indexes) {
+    SegmentSearch(Segment segment, LazyFile batches, SegmentIndexes indexes) {
+        this.batches = batches;
         this.segment = segment;
         this.indexes = indexes;
     }
 
-    boolean seek(DiskFile file, BatchCursor cursor, long offset) throws IOException {
+    @Nullable
+    LogSlice read(BatchCursor cursor, long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch)
+            throws IOException {
+        int end = indexes.recentPosition(upperOffset);
+        if (end == RecentBatches.UNKNOWN) {
+            end = segment.endPositionBelow(cursor, upperOffset);
+        }
+        int recent = indexes.recentPosition(offset);
+        if (recent != RecentBatches.UNKNOWN && recent < end && end - recent <= maxBytes) {
+            return new LogSlice(batches.retain(), offset, recent, end - recent);
+        }
+        if (!seek(cursor, offset)) {
+            return null;
+        }
+        return cursor.position() < end ? slice(cursor, maxBytes, end, wholeFirstBatch) : LogSlice.empty(offset);
+    }
+
+    /**
+     * The slice has the cursor's batch whole or nothing at all: a client that receives a piece of a batch concludes
+     * that its limits are too small, and gives up (KIP-74).
+     */
+    LogSlice slice(BatchCursor cursor, int maxBytes, int end, boolean wholeFirstBatch) throws IOException {
+        int position = (int) cursor.position();
+        long firstOffset = cursor.batch().baseOffset();
+        if (maxBytes >= cursor.sizeInBytes()) {
+            return new LogSlice(batches.retain(), firstOffset, position, Math.min(maxBytes, end - position));
+        }
+        return wholeFirstBatch
+                ? new LogSlice(batches.retain(), firstOffset, position, cursor.sizeInBytes())
+                : LogSlice.withheld(firstOffset);
+    }
+
+    boolean seek(BatchCursor cursor, long offset) throws IOException {
+        DiskFile file = batches.file();
         int from = indexes.offsets().floorPosition(offset);
         if (from > 0 && !leadsToBatch(file, cursor, from, offset)) {
             rebuildIndexes(cursor, "the entry for offset " + offset + " leads to no batch");
-            return seek(segment.file(), cursor, offset);
+            return seek(cursor, offset);
         }
         cursor.start(file, from, segment.sizeInBytes());
         long expected = segment.baseOffset();

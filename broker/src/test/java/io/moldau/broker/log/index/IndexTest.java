@@ -90,10 +90,10 @@ class IndexTest {
     @Test
     void aFullIndexTakesNoMore() throws IOException {
         OffsetIndex index = offsets(3, 17);
-        assertThat(index.isFull()).isTrue();
+        assertThat(index.freeEntries()).isZero();
         assertThat(index.entries()).isEqualTo(2);
         TimeIndex time = times(2, 24);
-        assertThat(time.isFull()).isTrue();
+        assertThat(time.freeEntries()).isZero();
         assertThat(time.entries()).isEqualTo(2);
     }
 
