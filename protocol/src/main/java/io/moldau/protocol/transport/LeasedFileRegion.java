@@ -29,7 +29,7 @@ public final class LeasedFileRegion extends DefaultFileRegion {
     }
 
     /**
-     * Appends a part of this region to a buffer, for a connection that encrypts it.
+     * Appends a part of this region to a buffer, for a connection that encrypts it or merges it with others.
      *
      * @param offset of the first byte, from the start of the region
      */

@@ -2,12 +2,10 @@ package io.moldau.protocol.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.FileRegion;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.WritableByteChannel;
 import java.util.List;
 
 /** Utilities for the parts of an outgoing frame. Stateless. */
@@ -29,6 +27,16 @@ public final class Parts {
         return part instanceof ByteBuf buffer ? buffer.readableBytes() : ((FileRegion) part).count();
     }
 
+    /** Whether any part is in a file. */
+    public static boolean hasFileRegion(List<? extends ReferenceCounted> parts) {
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i) instanceof LeasedFileRegion) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Releases every part, unsent. */
     public static void release(List<? extends ReferenceCounted> parts) {
         for (ReferenceCounted part : parts) {
@@ -37,35 +45,28 @@ public final class Parts {
     }
 
     /**
-     * Copies the parts into one buffer, for a transport that cannot send a file's bytes itself, and releases them.
+     * Copies the parts into one buffer and releases them.
      *
      * @return a buffer that the caller owns
      * @throws IOException if a file cannot be read; the parts are released in this case, too
      */
     public static ByteBuf copyAndRelease(List<? extends ReferenceCounted> parts, ByteBufAllocator allocator)
             throws IOException {
-        ByteBuf copy = allocator.buffer(Math.toIntExact(sizeInBytes(parts)));
+        ByteBuf copy = Unpooled.EMPTY_BUFFER;
         try {
-            WritableByteChannel target = Channels.newChannel(new ByteBufOutputStream(copy));
+            copy = allocator.buffer(Math.toIntExact(sizeInBytes(parts)));
             for (ReferenceCounted part : parts) {
-                if (part instanceof ByteBuf buffer) {
-                    copy.writeBytes(buffer, buffer.readerIndex(), buffer.readableBytes());
+                if (part instanceof LeasedFileRegion region) {
+                    region.copyTo(copy, 0, (int) region.count());
                 } else {
-                    copyRegion((FileRegion) part, target);
+                    ByteBuf buffer = (ByteBuf) part;
+                    copy.writeBytes(buffer, buffer.readerIndex(), buffer.readableBytes());
                 }
             }
             return copy.retain();
         } finally {
             copy.release();
             release(parts);
-        }
-    }
-
-    private static void copyRegion(FileRegion region, WritableByteChannel target) throws IOException {
-        while (region.transferred() < region.count()) {
-            if (region.transferTo(target, region.transferred()) <= 0) {
-                throw new IOException("file ends before its region does");
-            }
         }
     }
 }

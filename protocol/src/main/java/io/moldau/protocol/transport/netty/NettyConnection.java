@@ -19,6 +19,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCounted;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Function;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings(
         "FutureReturnValueIgnored") // a write reports failure through exceptionCaught, a close through inactive
 sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Connection permits TlsConnection {
+    /** Up to this size, to copy a frame with records costs less than a system call and a packet for each part. */
+    private static final int MAX_MERGED_BYTES = 32 * 1024;
+
     final Channel channel;
     final ConnectionHandler handler;
     private final NettyLoop loop;
@@ -118,6 +122,25 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     /** Queues a frame for the next {@link #flush}. */
     void write(List<? extends ReferenceCounted> parts, @Nullable Runnable onSent) {
+        if (shouldMerge(parts)) {
+            try {
+                enqueue(List.of(Parts.copyAndRelease(parts, allocator())), onSent);
+            } catch (IOException | OutOfMemoryError e) {
+                end(e);
+            }
+        } else {
+            enqueue(parts, onSent);
+        }
+    }
+
+    /** Only an empty queue takes a copy, so a peer that does not read holds one at most. */
+    private boolean shouldMerge(List<? extends ReferenceCounted> parts) {
+        return Parts.hasFileRegion(parts)
+                && channel.bytesBeforeUnwritable() >= NettyTransport.WATER_MARKS.high()
+                && Parts.sizeInBytes(parts) <= MAX_MERGED_BYTES;
+    }
+
+    private void enqueue(List<? extends ReferenceCounted> parts, @Nullable Runnable onSent) {
         int last = parts.size() - 1;
         for (int i = 0; i < last; i++) {
             channel.write(parts.get(i), channel.voidPromise());

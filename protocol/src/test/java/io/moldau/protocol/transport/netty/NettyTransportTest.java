@@ -38,6 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LeakGuard.class)
 @Timeout(300)
@@ -205,21 +208,24 @@ class NettyTransportTest {
         }
     }
 
-    @Test
-    void aFileSliceIsSentBetweenBuffersAndItsLeaseReturned(@TempDir Path dir) throws Exception {
-        Path file = Files.writeString(dir.resolve("segment"), "0123456789");
+    /** A small slice is copied, a large one goes through sendfile. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20_000})
+    void aFileSliceIsSentBetweenBuffersAndItsLeaseReturned(int repeats, @TempDir Path dir) throws Exception {
+        String slice = "23456".repeat(repeats);
+        Path file = Files.writeString(dir.resolve("segment"), "01" + slice + "789");
         AtomicInteger leases = new AtomicInteger(2);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ConnectionHandler handler = new Answer(connection -> List.of(
                     text(connection, "<"),
-                    new LeasedFileRegion(channel, 2, 5, leases::decrementAndGet),
+                    new LeasedFileRegion(channel, 2, slice.length(), leases::decrementAndGet),
                     text(connection, ">")));
             try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> handler);
                     Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
                 for (int expectedLeases = 1; expectedLeases >= 0; expectedLeases--) {
                     new DataOutputStream(socket.getOutputStream()).writeInt(0);
-                    byte[] answer = new DataInputStream(socket.getInputStream()).readNBytes(7);
-                    assertThat(new String(answer, UTF_8)).isEqualTo("<23456>");
+                    byte[] answer = new DataInputStream(socket.getInputStream()).readNBytes(slice.length() + 2);
+                    assertThat(new String(answer, UTF_8)).isEqualTo("<" + slice + ">");
                     assertThat(channel.isOpen()).isTrue();
                 }
             }
@@ -229,17 +235,18 @@ class NettyTransportTest {
         assertThat(leases.get()).isZero();
     }
 
-    @Test
-    void aTruncatedFileEndsTheConnection(@TempDir Path dir) throws Exception {
+    @ParameterizedTest
+    @CsvSource({"10, 0", "100000, 4"})
+    void aTruncatedFileEndsTheConnection(int sliceBytes, int sentBytes, @TempDir Path dir) throws Exception {
         Path file = Files.writeString(dir.resolve("segment"), "0123");
         AtomicInteger leases = new AtomicInteger(1);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            ConnectionHandler handler =
-                    new Answer(connection -> List.of(new LeasedFileRegion(channel, 0, 10, leases::decrementAndGet)));
+            ConnectionHandler handler = new Answer(
+                    connection -> List.of(new LeasedFileRegion(channel, 0, sliceBytes, leases::decrementAndGet)));
             try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> handler);
                     Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
                 new DataOutputStream(socket.getOutputStream()).writeInt(0);
-                assertThat(socket.getInputStream().readAllBytes()).hasSize(4);
+                assertThat(socket.getInputStream().readAllBytes()).hasSize(sentBytes);
             }
         }
         assertThat(leases.get()).isZero();
