@@ -73,7 +73,7 @@ public final class Partitions {
     /** Does the work for each partition on its loop, in the order of the list, with one task per loop. */
     public void forEach(List<TopicPartition> ids, ShardWork work) {
         for (PartitionShard shard : shards) {
-            if (ids.stream().anyMatch(id -> shardOf(id) == shard)) {
+            if (ownsAny(shard, ids)) {
                 shard.loop().run(() -> {
                     for (int i = 0; i < ids.size(); i++) {
                         if (shardOf(ids.get(i)) == shard) {
@@ -83,5 +83,14 @@ public final class Partitions {
                 });
             }
         }
+    }
+
+    private boolean ownsAny(PartitionShard shard, List<TopicPartition> ids) {
+        for (int i = 0; i < ids.size(); i++) {
+            if (shardOf(ids.get(i)) == shard) {
+                return true;
+            }
+        }
+        return false;
     }
 }

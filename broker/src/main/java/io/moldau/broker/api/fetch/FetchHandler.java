@@ -19,9 +19,11 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.metrics.Counters;
+import io.moldau.protocol.runtime.Loop;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Handles Fetch. Stateless: the sessions of clients live in {@link FetchSessionCacheShard}. */
 public final class FetchHandler implements ApiHandler<FetchRequest> {
@@ -88,7 +90,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             return;
         }
         request.countAlsoAs(replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
-        FetchSessionCache.Owner owner = sessions.ownerOf(body.sessionId());
+        FetchSessionCache.Owner owner = sessions.ownerOf(body.sessionId(), preferredLoop(body));
         int quotaBytes = request.quotas().admitFetch();
         request.on(owner.loop()).run(() -> {
             if (quotaBytes == 0) {
@@ -97,6 +99,26 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 serve(owner, request, body, quotaBytes);
             }
         });
+    }
+
+    /**
+     * The loop for a follower's new session, or null. A replica fetcher has the partitions of one loop, and these share
+     * a loop on a leader with as many. A session on that loop waits and reads without changing threads.
+     */
+    private @Nullable Loop preferredLoop(FetchRequest body) {
+        if (body.sessionId() != FetchSessionEpoch.NO_SESSION
+                || replicaId(body) <= CONSUMER
+                || body.topics().isEmpty()) {
+            return null;
+        }
+        FetchRequest.FetchTopic first = body.topics().get(0);
+        String topic = cluster.get().topicNames().getOrDefault(first.topicId(), first.topic());
+        return first.partitions().isEmpty()
+                ? null
+                : partitions
+                        .shardOf(new TopicPartition(
+                                topic, first.partitions().get(0).partition()))
+                        .loop();
     }
 
     /** A fetch with a replica id moves the high watermark, so only a listener that brokers use accepts it. */

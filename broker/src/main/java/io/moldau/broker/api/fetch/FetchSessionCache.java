@@ -7,6 +7,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The fetch sessions of a broker, spread over its network loops. Immutable; safe from any thread. */
 public final class FetchSessionCache {
@@ -49,11 +50,17 @@ public final class FetchSessionCache {
     }
 
     /**
-     * The loop that serves a fetch: the owner of its session, or for a fetch without one the loop of its connection.
+     * The loop that serves a fetch: the owner of its session; for a fetch without one the preferred loop if that keeps
+     * sessions, otherwise the loop of the connection.
      */
-    Owner ownerOf(int sessionId) {
+    Owner ownerOf(int sessionId, @Nullable Loop preferred) {
         if (sessionId != FetchSessionEpoch.NO_SESSION) {
             return owners.get(FetchSessionCacheShard.ownerOf(sessionId, owners.size()));
+        }
+        for (Owner owner : owners) {
+            if (owner.loop() == preferred) {
+                return owner;
+            }
         }
         for (Owner owner : owners) {
             if (owner.loop().onLoop()) {
