@@ -49,7 +49,7 @@ final class GroupLoad {
 
     private static void measure(BrokerKind kind) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(kind, BrokerFixture.freshDirectory("GroupLoad-" + kind))
-                .withJvmOptions("-Xms1G", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20")
+                .asInProduction()
                 .start()) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, MEMBERS_PER_GROUP, (short) 1)))

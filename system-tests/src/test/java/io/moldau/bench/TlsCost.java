@@ -50,7 +50,7 @@ final class TlsCost {
         try (BrokerProcess broker = listeners
                         .configure(new BrokerProcess(kind, BrokerFixture.freshDirectory("TlsCost-" + kind)))
                         .with("authorizer.class.name", "")
-                        .withJvmOptions("-Xms1G", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20")
+                        .asInProduction()
                         .start();
                 Admin admin = listeners.admin(broker)) {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))

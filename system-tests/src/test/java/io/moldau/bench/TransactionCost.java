@@ -52,7 +52,7 @@ final class TransactionCost {
 
     private static void measure(BrokerKind kind) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(kind, BrokerFixture.freshDirectory("TransactionCost-" + kind))
-                .withJvmOptions("-Xms1G", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20")
+                .asInProduction()
                 .start()) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))

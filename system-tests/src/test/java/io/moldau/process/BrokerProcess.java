@@ -51,6 +51,8 @@ public final class BrokerProcess implements AutoCloseable {
         settings.put("listeners", "PLAINTEXT://" + bootstrap());
         settings.put("log.dirs", data().toString());
         settings.put("auto.create.topics.enable", "false");
+        // Requests change threads on any machine, however few cores it has.
+        settings.put("num.network.threads", "2");
         settings.put("offsets.topic.replication.factor", "1");
         settings.put("transaction.state.log.replication.factor", "1");
         settings.put("transaction.state.log.min.isr", "1");
@@ -80,6 +82,15 @@ public final class BrokerProcess implements AutoCloseable {
     public BrokerProcess withJvmOptions(String... options) {
         jvmOptions = List.of(options);
         return this;
+    }
+
+    /** Gives the broker the threads and JVM options of its own start script, and a heap of 1 GiB: for benchmarks. */
+    public BrokerProcess asInProduction() {
+        settings.remove("num.network.threads");
+        settings.remove("log.cleaner.dedupe.buffer.size");
+        String own = kind == BrokerKind.KAFKA ? "-XX:InitiatingHeapOccupancyPercent=35" : "@../config/jvm.options";
+        return withJvmOptions(
+                own, "-Xms1G", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", ClassArchive.USE_ONLY);
     }
 
     /** Lets Kafka restart soon after a kill: unlike Moldau, it does not start while its former session lives. */

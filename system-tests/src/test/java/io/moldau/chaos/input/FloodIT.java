@@ -3,6 +3,7 @@ package io.moldau.chaos.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.moldau.chaos.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
