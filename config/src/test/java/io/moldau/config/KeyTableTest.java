@@ -42,7 +42,10 @@ class KeyTableTest {
                         entry("quorum.voters", "unknown to Kafka"),
                         entry("num.recovery.threads.per.data.dir", "1 -> 2"),
                         entry("replica.lag.time.max.ms", "30000 -> 10000"),
+                        entry("replica.socket.receive.buffer.bytes", "65536 -> -1"),
                         entry("socket.listen.backlog.size", "50 -> 4096"),
+                        entry("socket.receive.buffer.bytes", "102400 -> -1"),
+                        entry("socket.send.buffer.bytes", "102400 -> -1"),
                         entry("zookeeper.session.timeout.ms", "18000 -> 6000"))));
         assertThat(KeyTable.broker().keys())
                 .filteredOn(key -> key.scope() != UpdateScope.RUNTIME_ONLY

@@ -92,8 +92,7 @@ final class LocalBroker implements RunningBroker {
 
     /** Starts a broker and, when none is configured, a ZooKeeper beside its first log directory. */
     static LocalBroker start(BrokerConfig config) throws IOException {
-        if (config.network().listeners().stream()
-                .anyMatch(listener -> listener.security().hasTls())) {
+        if (hasTls(config)) {
             CipherWarmUp.start();
         }
         BrokerHttp http = BrokerHttp.open(config.http(), config.network().advertised());
@@ -186,12 +185,20 @@ final class LocalBroker implements RunningBroker {
                         .anyMatch(listener -> listener.security() != SecurityProtocol.PLAINTEXT);
     }
 
-    /** Kafka's default is more than the cores of a small machine. */
+    /**
+     * Kafka's default is more than a small machine can use. Without encryption, the last core does more for the kernel,
+     * the collector and the compiler than for another loop, which adds a change of threads to many requests.
+     */
     private static int networkLoops(BrokerConfig config) {
         int configured = config.network().loops();
-        return config.settings().isSet("num.network.threads")
-                ? configured
-                : Math.min(configured, Runtime.getRuntime().availableProcessors());
+        int cores = Runtime.getRuntime().availableProcessors();
+        int useful = hasTls(config) ? cores : Math.max(1, cores - 1);
+        return config.settings().isSet("num.network.threads") ? configured : Math.min(configured, useful);
+    }
+
+    private static boolean hasTls(BrokerConfig config) {
+        return config.network().listeners().stream()
+                .anyMatch(listener -> listener.security().hasTls());
     }
 
     /** A lookup in the name service may take seconds. */
