@@ -1,9 +1,11 @@
 package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,6 +59,16 @@ class DiskCallsTest {
         LogSlice slice = fixture.onLoop(() -> log.read(35, 1 << 20, 38, true));
         assertThat(calls("read")).isZero();
         assertThat(LogFixture.bytes(slice)).isEqualTo(batches(35, 38));
+    }
+
+    @Test
+    void theFetchAfterAFailedSendFindsADiskFailure() {
+        Log log = logWithOneBatch();
+        disk.fail("read", new IOException("EIO"));
+        fixture.onLoop(() -> log.read(0, 1 << 20, 1, true)).end(false);
+        assertThatThrownBy(() -> fixture.onLoop(() -> log.read(0, 1 << 20, 1, true)))
+                .isInstanceOf(ApiException.class);
+        assertThat(log.dir().isOnline()).isFalse();
     }
 
     @Test

@@ -14,18 +14,30 @@ import java.nio.channels.FileChannel;
  */
 public final class LeasedFileRegion extends DefaultFileRegion {
 
+    /** The right to read the file. */
+    @FunctionalInterface
+    public interface Lease {
+        /**
+         * Returns the lease.
+         *
+         * @param wasRead false if the region was dropped, or if the socket or the file has failed
+         */
+        void end(boolean wasRead);
+    }
+
     private final FileChannel channel;
-    private final Runnable returnLease;
+    private final Lease lease;
+    private long copiedBytes;
 
     /**
      * @param position of the first byte in the file
      * @param count bytes to send; the file must hold them until the lease is returned
-     * @param returnLease runs once, on the thread that releases the last reference
+     * @param lease ends once, on the thread that releases the last reference
      */
-    public LeasedFileRegion(FileChannel channel, long position, long count, Runnable returnLease) {
+    public LeasedFileRegion(FileChannel channel, long position, long count, Lease lease) {
         super(channel, position, count);
         this.channel = channel;
-        this.returnLease = returnLease;
+        this.lease = lease;
     }
 
     /**
@@ -41,10 +53,11 @@ public final class LeasedFileRegion extends DefaultFileRegion {
             }
             copied += read;
         }
+        copiedBytes += bytes;
     }
 
     @Override
     protected void deallocate() {
-        returnLease.run();
+        lease.end(transferred() + copiedBytes >= count());
     }
 }

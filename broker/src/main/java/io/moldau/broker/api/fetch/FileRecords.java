@@ -1,12 +1,13 @@
 package io.moldau.broker.api.fetch;
 
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.Records;
 import io.moldau.protocol.transport.LeasedFileRegion;
 import io.moldau.protocol.wire.WireWriter;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
@@ -43,7 +44,7 @@ final class FileRecords implements Records {
         FileChannel channel = slice.channel();
         if (channel != null) {
             out.attach(
-                    new LeasedFileRegion(channel, slice.position(), slice.sizeInBytes(), slice::close),
+                    new LeasedFileRegion(channel, slice.position(), slice.sizeInBytes(), slice::end),
                     slice.sizeInBytes());
         } else {
             copyTo(out);
@@ -52,10 +53,14 @@ final class FileRecords implements Records {
 
     private void copyTo(WireWriter out) {
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-        try (slice) {
+        boolean wasRead = false;
+        try {
             slice.read(0, bytes);
+            wasRead = true;
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, "cannot read " + slice + ": " + e.getMessage());
+        } finally {
+            slice.end(wasRead);
         }
         out.attach(Unpooled.wrappedBuffer(bytes.array()), bytes.capacity());
     }

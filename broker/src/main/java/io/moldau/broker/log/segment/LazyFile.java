@@ -38,7 +38,8 @@ final class LazyFile {
         return shared().retain();
     }
 
-    private SharedFile shared() throws IOException {
+    /** The shared file, valid until the next {@link #release}. */
+    SharedFile shared() throws IOException {
         SharedFile shared = open;
         if (shared == null) {
             shared = new SharedFile(disk.open(path, access.get()));

@@ -95,6 +95,19 @@ public final class LogSlice implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes the slice after an attempt to send it.
+     *
+     * @param wasRead false makes the next fetch read from the file on the log's loop, where a disk failure takes the
+     *     directory offline: {@code sendfile} does not say whether the file or the socket has failed
+     */
+    public void end(boolean wasRead) {
+        if (file != null && !wasRead) {
+            file.suspect();
+        }
+        close();
+    }
+
     @Override
     public void close() {
         if (file != null) {

@@ -34,7 +34,7 @@ final class SegmentSearch {
         if (end == RecentBatches.UNKNOWN) {
             end = segment.endPositionBelow(cursor, upperOffset);
         }
-        int recent = indexes.recentPosition(offset);
+        int recent = batches.shared().takeSuspicion() ? RecentBatches.UNKNOWN : indexes.recentPosition(offset);
         if (recent != RecentBatches.UNKNOWN && recent < end && end - recent <= maxBytes) {
             return new LogSlice(batches.retain(), offset, recent, end - recent);
         }

@@ -18,6 +18,8 @@ final class SharedFile {
     /** Never rises from 0 again: only the owner of a reference may retain another. */
     private final AtomicInteger references = new AtomicInteger(1);
 
+    private volatile boolean suspected;
+
     /** Takes the file over; the caller has the first reference. */
     SharedFile(DiskFile file) {
         this.file = file;
@@ -50,5 +52,19 @@ final class SharedFile {
                 LOG.warn("Closing {} failed", file, e);
             }
         }
+    }
+
+    /** Notes that a reader may have met a disk failure. */
+    void suspect() {
+        suspected = true;
+    }
+
+    /** Whether {@link #suspect} was called since the last call. */
+    boolean takeSuspicion() {
+        if (!suspected) {
+            return false;
+        }
+        suspected = false;
+        return true;
     }
 }

@@ -218,7 +218,7 @@ class NettyTransportTest {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ConnectionHandler handler = new Answer(connection -> List.of(
                     text(connection, "<"),
-                    new LeasedFileRegion(channel, 2, slice.length(), leases::decrementAndGet),
+                    new LeasedFileRegion(channel, 2, slice.length(), wasRead -> leases.addAndGet(wasRead ? -1 : 1)),
                     text(connection, ">")));
             try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> handler);
                     Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
@@ -241,8 +241,8 @@ class NettyTransportTest {
         Path file = Files.writeString(dir.resolve("segment"), "0123");
         AtomicInteger leases = new AtomicInteger(1);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            ConnectionHandler handler = new Answer(
-                    connection -> List.of(new LeasedFileRegion(channel, 0, sliceBytes, leases::decrementAndGet)));
+            ConnectionHandler handler = new Answer(connection -> List.of(
+                    new LeasedFileRegion(channel, 0, sliceBytes, wasRead -> leases.addAndGet(wasRead ? 1 : -1))));
             try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> handler);
                     Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
                 new DataOutputStream(socket.getOutputStream()).writeInt(0);

@@ -117,7 +117,7 @@ class TlsConnectionTest {
             server.send(
                     Unpooled.copyInt(content.length),
                     Unpooled.wrappedBuffer(content, 0, 70_000),
-                    new LeasedFileRegion(file, 70_000, 130_000, returned::countDown),
+                    new LeasedFileRegion(file, 70_000, 130_000, wasRead -> returned.countDown()),
                     Unpooled.EMPTY_BUFFER);
             server.send(Unpooled.copyInt(4, 7));
 
@@ -136,7 +136,7 @@ class TlsConnectionTest {
                 new RandomAccessFile(directory.resolve("sparse").toFile(), "rw")) {
             file.setLength(Integer.MAX_VALUE);
             try (SSLSocket socket = socket()) {
-                server.send(new LeasedFileRegion(file.getChannel(), 0, file.length(), returned::countDown));
+                server.send(new LeasedFileRegion(file.getChannel(), 0, file.length(), wasRead -> returned.countDown()));
                 assertThat(socket.getInputStream().read()).isZero();
                 Connection connection = server.opened.get();
                 assertThat(CompletableFuture.supplyAsync(connection::isWritable, connection.loop())
