@@ -70,8 +70,6 @@
 
     <!-- What Chronicle Bytes and Netty's direct buffers need; the launcher's jar manifest carries the same. -->
     <jvm.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
-    <!-- Error Prone takes longer than the compiler. It reads the tests only in the profile "ci". -->
-    <errorprone.left.out>.*/(target/generated-(test-)?sources|src/test/java)/.*</errorprone.left.out>
     <test.heap>512m</test.heap>
     <!-- Most test JVMs live for seconds: the optimising compiler and the bytecode verifier cost them more than they give. -->
     <light.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</light.jvm>
@@ -228,22 +226,7 @@
               <arg>-parameters</arg>
               <!-- Concatenation through invokedynamic spins a class per shape at every start; this does it once, here. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.left.out} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -320,11 +303,35 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway check the tests as well. -->
+      <!-- Error Prone and NullAway, which take longer than the compiler itself. -->
       <id>ci</id>
-      <properties>
-        <errorprone.left.out>.*/target/generated-(test-)?sources/.*</errorprone.left.out>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Nothing but simulated clusters, on one seed after the other, for as long as is said. -->
@@ -362,7 +369,6 @@
                 <arg>-parameters</arg>
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
             </configuration>
             <executions>
