@@ -41,6 +41,7 @@
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pcollections.version>4.0.2</pcollections.version>
+    <h2.version>2.5.252</h2.version>
     <microraft.version>0.9</microraft.version>
     <jackson.version>2.22.4</jackson.version>
     <metrics.version>4.2.40</metrics.version>
@@ -142,6 +143,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

@@ -68,6 +68,9 @@ public interface Admin extends AutoCloseable {
     /** The logs of the cluster's partitions; usable until this client is closed. */
     LogAdmin logs();
 
+    /** The cluster's relations; usable until this client is closed. */
+    QueryAdmin queries();
+
     /** Connections to single brokers; usable until this client is closed. */
     ProbeAdmin probes();
 

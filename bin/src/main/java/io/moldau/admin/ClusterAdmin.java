@@ -239,6 +239,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public QueryAdmin queries() {
+        return new ClusterQueries(router);
+    }
+
+    @Override
     public ProbeAdmin probes() {
         return new ClusterProbes(runtime);
     }

@@ -58,6 +58,8 @@ import io.moldau.cli.process.BrokerStart;
 import io.moldau.cli.process.BrokerStop;
 import io.moldau.cli.process.Dev;
 import io.moldau.cli.process.TrainingRun;
+import io.moldau.cli.query.QueryCommand;
+import io.moldau.cli.query.SchemaCommand;
 import io.moldau.cli.quota.QuotaDelete;
 import io.moldau.cli.quota.QuotaList;
 import io.moldau.cli.quota.QuotaSet;
@@ -206,6 +208,11 @@ final class Commands {
                         "top",
                         "Show what brokers, topics and groups do at the moment",
                         c -> new Top(c, admins, InstantSource.system(), Pause::real, TerminalScreen::open))
+                .add(
+                        "query",
+                        "Answer an SQL query about the cluster",
+                        c -> new QueryCommand(c, admins, InstantSource.system(), Pause::real))
+                .add("schema", "List the relations that queries read", c -> new SchemaCommand(c, admins))
                 .add("perf produce", "Measure how fast records are written", c -> new PerfProduce(c, admins))
                 .add("perf consume", "Measure how fast records are read", c -> new PerfConsume(c, admins))
                 .add("perf latency", "Measure the time from producer to consumer", c -> new PerfLatency(c, admins))

@@ -1,13 +1,17 @@
 package io.moldau.cli;
 
+import io.moldau.broker.relations.View;
 import java.io.PrintStream;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Rows under named columns: as text a table with a header, as JSON an array of objects. */
@@ -22,6 +26,32 @@ public final class Listing {
     /** An empty listing; columns are named as in JSON: lower case, words joined by underscores. */
     public Listing(String... columns) {
         this.columns = List.of(columns);
+    }
+
+    /**
+     * Lists columns of a relation, with the values that a query shows for the same items.
+     *
+     * @param columns each a name, or {@code name as heading}
+     */
+    public static <T> Listing of(View<T> view, Stream<T> items, String... columns) {
+        List<String> names = new ArrayList<>();
+        String[] headings = new String[columns.length];
+        for (int i = 0; i < columns.length; i++) {
+            String[] words = columns[i].split(" ", -1);
+            names.add(view.relation().column(words[0]).name());
+            headings[i] = words[words.length - 1];
+        }
+        Listing listing = new Listing(headings);
+        items.map(view.projection(names))
+                .forEach(row -> listing.row(row.values().toArray()));
+        return listing;
+    }
+
+    /** Replaces the unknown values of a column. */
+    public Listing orElse(String column, Object replacement) {
+        int index = columns.indexOf(column);
+        rows.forEach(row -> row.set(index, Objects.requireNonNullElse(row.get(index), replacement)));
+        return this;
     }
 
     /**
@@ -86,13 +116,31 @@ public final class Listing {
         return table;
     }
 
-    private static String text(@Nullable Object value) {
+    /** The header and the rows as records of CSV (RFC 4180). An unknown value is empty, and an empty text quoted. */
+    public Stream<String> csv() {
+        return Stream.concat(Stream.of(columns), rows.stream())
+                .map(row -> row.stream().map(Listing::csvField).collect(Collectors.joining(",")));
+    }
+
+    private static String csvField(@Nullable Object value) {
         if (value == null) {
-            return NOTHING;
+            return "";
         }
-        return Untrusted.visible(
-                value instanceof List<?> list
-                        ? list.stream().map(Object::toString).collect(Collectors.joining(","))
-                        : value.toString());
+        String text = plain(value);
+        boolean needsQuotes = text.isEmpty() || text.chars().anyMatch(c -> ",\"\r\n".indexOf(c) >= 0);
+        return needsQuotes ? '"' + text.replace("\"", "\"\"") + '"' : text;
+    }
+
+    private static String text(@Nullable Object value) {
+        return value == null ? NOTHING : Untrusted.visible(plain(value));
+    }
+
+    private static String plain(Object value) {
+        if (value instanceof Double number && Double.isFinite(number)) {
+            return BigDecimal.valueOf(number).toPlainString();
+        }
+        return value instanceof List<?> list
+                ? list.stream().map(Object::toString).collect(Collectors.joining(","))
+                : value.toString();
     }
 }

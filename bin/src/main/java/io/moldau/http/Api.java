@@ -18,6 +18,8 @@ import io.moldau.report.GroupLag;
 import io.moldau.report.GroupReport;
 import io.moldau.report.LogDirReport;
 import io.moldau.report.LogRange;
+import io.moldau.report.QueryReport;
+import io.moldau.report.SchemaReport;
 import io.moldau.report.TopicReport;
 import java.time.InstantSource;
 import java.util.List;
@@ -39,6 +41,12 @@ final class Api implements Resource {
 
     /** The path of a topic's records. */
     static final List<String> MESSAGES_PATH = List.of("api", "v1", "topics", Site.ANY, "messages");
+
+    /** The path of SQL queries. */
+    static final List<String> QUERY_PATH = List.of("api", "v1", "query");
+
+    /** The answer to a query shares the heap with the broker. */
+    private static final int MAX_ANSWER_BYTES = 2 << 20;
 
     private final Supplier<Admin> admins;
     private final Resource messages;
@@ -99,6 +107,8 @@ final class Api implements Resource {
                         "/api/v1/groups/{group}",
                         "A group with its members, and its lag in each partition; also at /api/v1/groups?group=, for"
                                 + " names such as .. that mean something else in a path")
+                .row("/api/v1/schema", "The relations that queries read")
+                .row("/api/v1/query", "The answer to the SQL query in ?sql=")
                 .row("/api/v1/lag", "The lag of all groups, in records and in seconds");
     }
 
@@ -129,10 +139,20 @@ final class Api implements Resource {
                 query.parameters().containsKey("group")
                         ? group(query.parameters().get("group"), "", query)
                         : found(ClusterOptions.await(admin.groups().list()), GroupReport::list);
+            case "schema" ->
+                rows(SchemaReport.list(ClusterOptions.await(admin.queries().schema())));
+
             case "lag" ->
                 found(GroupLag.of(admin, ClusterOptions.await(admin.groups().list()), clock.instant()), GroupLag::list);
             default -> throw nothingAt(query);
         };
+    }
+
+    /** Answers at {@link #QUERY_PATH}. */
+    static Reply sql(Admin admin, Query query) {
+        String sql = query.parameter("sql").orElseThrow(() -> HttpException.badRequest("?sql= must hold a query"));
+        QueryReport report = QueryReport.of(admin, sql, MAX_ANSWER_BYTES);
+        return Reply.json(report.document()).without(report.answer().missing().keySet());
     }
 
     private Reply broker(String id, String part, Query query) {

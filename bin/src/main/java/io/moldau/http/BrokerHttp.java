@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokerHttp implements AutoCloseable {
 
     private static final int REQUEST_TIMEOUT_MS = 10_000;
+    private static final int QUERY_TIMEOUT_MS = 50_000;
 
     /** The console shows one page of messages at a time: the rest of a larger fetch would be thrown away. */
     private static final int FETCH_BYTES = 1 << 20;
@@ -92,6 +93,7 @@ public final class BrokerHttp implements AutoCloseable {
                         new Route(List.of("health"), true, 0, new Health(this::state)),
                         new Route(List.of("metrics"), true, 1, query -> metrics()),
                         new Route(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
+                        new Route(Api.QUERY_PATH, false, 1, this::query),
                         new Route(Api.PATH, false, API_THREADS, api),
                         new Route(List.of(), false, 0, new ConsoleFiles()))));
     }
@@ -172,6 +174,16 @@ public final class BrokerHttp implements AutoCloseable {
     /** The bound address, with the actual port. */
     public HostPort address() {
         return port.address();
+    }
+
+    /** A query has a client of its own: on a shared connection, the other pages would wait for its response. */
+    private Reply query(Query query) {
+        Admin unused = admin(); // refuses while the cluster cannot be read
+        Map<String, String> properties = new HashMap<>(clientProperties);
+        properties.put("request.timeout.ms", Integer.toString(QUERY_TIMEOUT_MS));
+        try (Admin own = ClusterAdmin.of(ClientConfig.of(properties))) {
+            return Api.sql(own, query);
+        }
     }
 
     private Admin admin() {

@@ -1,7 +1,9 @@
 package io.moldau.http;
 
+import io.moldau.broker.relations.Row;
 import io.moldau.broker.snapshot.BrokerSnapshot;
 import io.moldau.broker.snapshot.LogDirRow;
+import io.moldau.broker.snapshot.PartitionRow;
 import io.moldau.broker.snapshot.ReplicaRow;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
@@ -13,6 +15,7 @@ import java.io.File;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -78,29 +81,23 @@ final class StateMetrics {
     }
 
     private void partitions(List<ReplicaRow> led) {
-        partitions(led, "leader", "Id of the broker that leads the partition", replica -> broker);
-        partitions(
-                led,
-                "leader_is_preferred",
-                "1 if the first of the assigned replicas leads",
-                replica -> replica.replicas().get(0) == broker ? 1 : 0);
+        column(led, "leader", "leader");
+        column(led, "leader_is_preferred", "leader_is_preferred");
         partitions(led, "current_offset", "Offset of the next record that consumers get", ReplicaRow::highWatermark);
         partitions(led, "oldest_offset", "Offset of the oldest record", ReplicaRow::logStartOffset);
-        partitions(
-                led,
-                "replicas",
-                "Assigned replicas",
-                replica -> replica.replicas().size());
-        partitions(
-                led,
-                "in_sync_replica",
-                "In-sync replicas",
-                replica -> replica.isr().size());
-        partitions(
-                led,
-                "under_replicated_partition",
-                "1 if a replica is not in sync",
-                replica -> replica.isUnderReplicated() ? 1 : 0);
+        column(led, "replicas", "replication_factor");
+        column(led, "in_sync_replica", "isr_size");
+        column(led, "under_replicated_partition", "under_replicated");
+    }
+
+    /** Writes a column of the relation {@code partitions}; true is 1. */
+    private void column(List<ReplicaRow> led, String name, String column) {
+        Function<PartitionRow, Row> projection = PartitionRow.VIEW.projection(List.of(column));
+        partitions(led, name, PartitionRow.VIEW.relation().column(column).meaning(), replica -> {
+            Object value = Objects.requireNonNull(
+                    projection.apply(replica.asPartition(broker)).get(0));
+            return value instanceof Boolean truth ? (truth ? 1 : 0) : (Long) value;
+        });
     }
 
     private void partitions(List<ReplicaRow> led, String name, String help, ToLongFunction<ReplicaRow> value) {

@@ -6,12 +6,12 @@ import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.snapshot.BrokerRow;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +31,26 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health) 
 
     /** One row for each live broker. */
     public Listing brokers() {
-        Listing brokers = new Listing("broker", "address", "rack", "leads", "replicas");
-        for (BrokerDescription broker : cluster.brokers()) {
-            brokers.row(
-                    broker.id(),
-                    broker.host() + ":" + broker.port(),
-                    Objects.requireNonNullElse(broker.rack(), "-"),
-                    count(partition -> partition.leader() == broker.id()),
-                    count(partition -> partition.replicas().contains(broker.id())));
-        }
-        return brokers;
+        return Listing.of(
+                        BrokerRow.VIEW,
+                        cluster.brokers().stream().map(this::row),
+                        "broker",
+                        "address",
+                        "rack",
+                        "leads",
+                        "replicas")
+                .orElse("rack", "-");
+    }
+
+    private BrokerRow row(BrokerDescription broker) {
+        return new BrokerRow(
+                broker.id(),
+                broker.host() + ":" + broker.port(),
+                broker.rack(),
+                true,
+                broker.id() == cluster.controller(),
+                count(partition -> partition.leader() == broker.id()),
+                count(partition -> partition.replicas().contains(broker.id())));
     }
 
     /** One row for each broker that did not answer. */

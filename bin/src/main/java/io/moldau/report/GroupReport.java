@@ -5,6 +5,7 @@ import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
+import io.moldau.broker.snapshot.GroupRow;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +44,10 @@ public record GroupReport(
 
     /** One row for each group. */
     public static Listing list(List<GroupListing> groups) {
-        Listing listing = new Listing("group", "state", "protocol_type", "coordinator");
-        groups.forEach(group -> listing.row(group.group(), group.state(), group.protocolType(), group.coordinator()));
-        return listing;
+        Stream<GroupRow> rows = groups.stream()
+                .map(each -> new GroupRow(
+                        each.group(), each.coordinator(), each.state(), each.protocolType(), null, null, null));
+        return Listing.of(GroupRow.VIEW, rows, "group_id as group", "state", "protocol_type", "broker as coordinator");
     }
 
     /** One row for each member. */

@@ -1,7 +1,7 @@
 package io.moldau.report;
 
 import io.moldau.admin.TopicDescription;
-import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.snapshot.PartitionRow;
 import java.util.List;
 import java.util.Map;
 
@@ -20,24 +20,14 @@ public record PartitionHealth(long partitions, long underReplicated, long offlin
      * @param minInSync by topic; 1 for a topic that is missing
      */
     public static PartitionHealth of(List<TopicDescription> topics, Map<String, Integer> minInSync) {
-        long partitions = 0;
-        long underReplicated = 0;
-        long offline = 0;
-        long belowMinInSync = 0;
-        for (TopicDescription topic : topics) {
-            for (PartitionDescription partition : topic.partitions()) {
-                partitions++;
-                underReplicated += partition.isUnderReplicated() ? 1 : 0;
-                offline += partition.isOffline() ? 1 : 0;
-                belowMinInSync += isBelow(partition, minInSync.getOrDefault(topic.name(), 1)) ? 1 : 0;
-            }
-        }
-        return new PartitionHealth(partitions, underReplicated, offline, belowMinInSync);
-    }
-
-    /** A partition with fewer replicas than the minimum needs all of them in sync. */
-    private static boolean isBelow(PartitionDescription partition, int minimum) {
-        return partition.inSync().size()
-                < Math.min(minimum, partition.replicas().size());
+        List<PartitionRow> rows = topics.stream()
+                .flatMap(topic ->
+                        TopicReport.rows(topic, minInSync.getOrDefault(topic.name(), TopicReport.DEFAULT_MIN_IN_SYNC)))
+                .toList();
+        return new PartitionHealth(
+                rows.size(),
+                rows.stream().filter(PartitionRow::isUnderReplicated).count(),
+                rows.stream().filter(PartitionRow::isOffline).count(),
+                rows.stream().filter(PartitionRow::isUnderMinIsr).count());
     }
 }

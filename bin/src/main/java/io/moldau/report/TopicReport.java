@@ -4,14 +4,17 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.TopicDescription;
-import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.snapshot.PartitionRow;
+import io.moldau.broker.snapshot.TopicRow;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Format;
 import io.moldau.cli.Listing;
 import io.moldau.cli.TopicFinder;
+import io.moldau.protocol.api.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param config null for a key without a value
  */
 public record TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
+    static final int DEFAULT_MIN_IN_SYNC = 1;
+    private static final int NO_LEADER = -1;
 
     /**
      * Asks for the current state.
@@ -40,13 +45,15 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
 
     /** One row for each topic. */
     public static Listing list(List<TopicDescription> topics, boolean internal) {
-        Listing listing = new Listing("topic", "partitions", "replication_factor");
-        for (TopicDescription topic : topics) {
-            if (internal || !topic.internal()) {
-                listing.row(topic.name(), topic.partitions().size(), topic.replicationFactor());
-            }
-        }
-        return listing;
+        Stream<TopicRow> rows = topics.stream()
+                .filter(topic -> internal || !topic.internal())
+                .map(topic -> new TopicRow(
+                        topic.name(),
+                        topic.id(),
+                        topic.internal(),
+                        topic.partitions().size(),
+                        topic.replicationFactor()));
+        return Listing.of(TopicRow.VIEW, rows, "topic", "partitions", "replication_factor");
     }
 
     /**
@@ -55,35 +62,45 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
      * @param unhealthy only those without a leader, or with a replica that is not in sync
      */
     public static Listing partitions(List<TopicDescription> topics, boolean unhealthy) {
-        Listing listing = new Listing("topic", "partition", "leader", "epoch", "replicas", "in_sync");
-        for (TopicDescription topic : topics) {
-            for (PartitionDescription partition : topic.partitions()) {
-                if (!unhealthy || partition.isOffline() || partition.isUnderReplicated()) {
-                    listing.row(
-                            topic.name(),
-                            partition.partition(),
-                            partition.leader(),
-                            partition.leaderEpoch(),
-                            partition.replicas(),
-                            partition.inSync());
-                }
-            }
-        }
-        return listing;
+        Stream<PartitionRow> rows = topics.stream()
+                .flatMap(topic -> rows(topic, DEFAULT_MIN_IN_SYNC))
+                .filter(row -> !unhealthy || row.isOffline() || row.isUnderReplicated());
+        return Listing.of(
+                        PartitionRow.VIEW,
+                        rows,
+                        "topic",
+                        "partition",
+                        "leader",
+                        "leader_epoch as epoch",
+                        "replicas",
+                        "isr as in_sync")
+                .orElse("leader", NO_LEADER);
     }
 
     /** One row for each partition. */
     public Listing partitions(Format format) {
-        Listing partitions = new Listing("partition", "leader", "epoch", "replicas", "in_sync");
-        for (PartitionDescription partition : topic.partitions()) {
-            partitions.row(
-                    partition.partition(),
-                    partition.isOffline() && format == Format.TEXT ? "none" : partition.leader(),
-                    partition.leaderEpoch(),
-                    partition.replicas(),
-                    partition.inSync());
-        }
-        return partitions;
+        return Listing.of(
+                        PartitionRow.VIEW,
+                        rows(topic, DEFAULT_MIN_IN_SYNC),
+                        "partition",
+                        "leader",
+                        "leader_epoch as epoch",
+                        "replicas",
+                        "isr as in_sync")
+                .orElse("leader", format == Format.TEXT ? "none" : NO_LEADER);
+    }
+
+    /** The partitions of a topic as the relation has them. */
+    static Stream<PartitionRow> rows(TopicDescription topic, int minInSync) {
+        return topic.partitions().stream()
+                .map(each -> new PartitionRow(
+                        new TopicPartition(topic.name(), each.partition()),
+                        topic.id(),
+                        each.leader(),
+                        each.leaderEpoch(),
+                        each.replicas(),
+                        each.inSync(),
+                        minInSync));
     }
 
     /** The whole report as JSON values. */

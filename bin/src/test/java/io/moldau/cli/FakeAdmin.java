@@ -16,6 +16,7 @@ import io.moldau.admin.PartialResult;
 import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.Probe;
 import io.moldau.admin.ProbeAdmin;
+import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.QuotaAdmin;
 import io.moldau.admin.TokenAdmin;
 import io.moldau.admin.TopicDescription;
@@ -34,6 +35,7 @@ import java.util.function.Supplier;
 
 /** A cluster in memory, of one broker unless a test adds more. */
 public final class FakeAdmin implements Admin {
+    public final FakeQueries queries = new FakeQueries();
 
     public final Map<String, TopicDescription> topics = new TreeMap<>();
     public final List<BrokerDescription> brokers =
@@ -161,6 +163,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public LogAdmin logs() {
         return logs;
+    }
+
+    @Override
+    public QueryAdmin queries() {
+        return queries;
     }
 
     @Override

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.PartialResult;
+import io.moldau.admin.QueryAdmin;
+import io.moldau.broker.relations.Row;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.records.FakeTopic;
@@ -16,7 +19,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ApiTest {
@@ -70,6 +75,18 @@ class ApiTest {
         admin.groups.group("..");
 
         assertThat(get("/groups?group=..")).startsWith("{\"group\":\"..\"");
+    }
+
+    @Test
+    void theAnswerToAQuerySaysWhatItLacks() throws IOException {
+        admin.queries.answers.add(new PartialResult<>(
+                new QueryAdmin.Answer(List.of("n"), List.of(Row.of(1L)), false, List.of()),
+                new TreeMap<>(Map.of(3, "down"))));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Api.sql(admin, Query.parse("/api/v1/query?sql=select+1+n")).body().writeTo(out);
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .isEqualTo("{\"columns\":[\"n\"],\"rows\":[[1]],\"complete\":false,\"warnings\":[\"down\"]}\n");
+        assertThat(get("/schema")).contains("{\"column\":\"topic\",\"type\":\"text\",\"meaning\":\"Its name\"}");
     }
 
     @Test

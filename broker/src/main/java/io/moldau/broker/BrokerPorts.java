@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.query.SqlEngine;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
@@ -47,6 +48,7 @@ public record BrokerPorts(
         Background quorumThread,
         Transport transport,
         SecurityPort security,
+        SqlEngine sql,
         @Nullable MetadataStore givenStore,
         List<Disk> disks,
         Supplier<String> hostName,
@@ -74,6 +76,7 @@ public record BrokerPorts(
                 quorumThread,
                 transport,
                 security,
+                sql,
                 store,
                 disks,
                 hostName,

@@ -3,11 +3,14 @@ package io.moldau.broker;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.control.InterBrokerOnly;
+import io.moldau.broker.api.query.DescribeRelationsHandler;
 import io.moldau.broker.api.query.FetchRelationsHandler;
+import io.moldau.broker.api.query.QueryHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataHistory;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.metrics.BrokerMetrics;
+import io.moldau.broker.query.Queries;
 import io.moldau.broker.relations.Catalog;
 import io.moldau.broker.relations.ClusterGatherer;
 import io.moldau.broker.relations.Gatherer;
@@ -18,6 +21,7 @@ import io.moldau.broker.snapshot.MetadataRelations;
 import io.moldau.broker.snapshot.ReplicaRelations;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.NetworkConfig;
+import io.moldau.config.QueryConfig;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Dialer;
 import java.util.List;
@@ -31,6 +35,7 @@ public final class RelationGraph {
     private final NetworkConfig network;
     private final LocalFragments local;
     private final Gatherer gatherer;
+    private final Queries queries;
 
     RelationGraph(int brokerId, BrokerConfig config, BrokerPorts ports, Dialer dialer, MetadataCache metadata) {
         this.brokerId = brokerId;
@@ -46,6 +51,13 @@ public final class RelationGraph {
                 network.interBrokerListener(),
                 ports.background(),
                 ports.random());
+        this.queries = new Queries(
+                catalog,
+                gatherer,
+                ports.sql(),
+                ports.controllerLoop(),
+                ports.background(),
+                QueryConfig.of(config.settings()));
     }
 
     /** Registers the relations over the broker's own state, before it receives metadata. */
@@ -87,6 +99,9 @@ public final class RelationGraph {
     }
 
     List<ApiHandler<?>> handlers() {
-        return List.of(new InterBrokerOnly<>(new FetchRelationsHandler(local), network));
+        return List.of(
+                new InterBrokerOnly<>(new FetchRelationsHandler(local), network),
+                new DescribeRelationsHandler(catalog, ports.controllerLoop()),
+                new QueryHandler(queries));
     }
 }

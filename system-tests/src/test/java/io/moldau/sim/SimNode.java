@@ -4,6 +4,7 @@ import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
 import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.query.SqlEngine;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.sim.disk.SimDisk;
@@ -181,6 +182,7 @@ public final class SimNode {
                 started.background(),
                 world.network().transport(host(), started, loops),
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
+                SqlEngine.DISABLED,
                 connected,
                 List.copyOf(disks),
                 this::host,

@@ -5,6 +5,7 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.file.BootId;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.query.h2.H2Engine;
 import io.moldau.cli.Failure;
 import io.moldau.cli.LogSetup;
 import io.moldau.cli.LogbackLevels;
@@ -12,6 +13,7 @@ import io.moldau.cli.process.BrokerLauncher.RunningBroker;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
+import io.moldau.config.QueryConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.ZooKeeperConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
@@ -148,6 +150,7 @@ final class LocalBroker implements RunningBroker {
                 loops.quorumThread(),
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 SystemSecurity.INSTANCE,
+                H2Engine.of(QueryConfig.of(config.settings())),
                 address == null
                         ? null
                         : new ZkMetadataStore(

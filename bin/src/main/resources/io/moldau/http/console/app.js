@@ -4,13 +4,15 @@ import { Brokers } from '/brokers.js'
 import { Group, Groups } from '/groups.js'
 import { Overview } from '/overview.js'
 import { Notice } from '/parts.js'
+import { Query } from '/query.js'
 import { Topic, Topics } from '/topics.js'
 
 const PAGES = {
   '': { title: 'Overview', all: Overview },
   brokers: { title: 'Brokers', all: Brokers },
   topics: { title: 'Topics', all: Topics, one: Topic },
-  groups: { title: 'Groups', all: Groups, one: Group }
+  groups: { title: 'Groups', all: Groups, one: Group },
+  query: { title: 'Query', all: Query }
 }
 
 /** An address such as #/topics/orders/messages has a page, a name and a part. */

@@ -148,6 +148,16 @@ public final class ApiPermissions {
 
             // Relations
             case FETCH_RELATIONS -> requires(CLUSTER_ACTION);
+            case DESCRIBE_RELATIONS -> requires(DESCRIBE_CLUSTER);
+            case QUERY ->
+                requires(DESCRIBE_CLUSTER)
+                        .and(inHandler(
+                                ALTER_CLUSTER,
+                                DESCRIBE_TOPIC,
+                                DESCRIBE_TOPIC_CONFIGS,
+                                READ_TOPIC,
+                                DESCRIBE_GROUP,
+                                DESCRIBE_TRANSACTIONAL_ID));
 
             // Delegation tokens: their owners and renewers need no ACL.
             case CREATE_DELEGATION_TOKEN -> inHandler(CREATE_TOKENS);

@@ -1,6 +1,8 @@
 package io.moldau.broker.relations;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The values of one row, in the order of its columns; see {@link ColumnType}. Immutable, and equal by value. */
@@ -24,6 +26,11 @@ public final class Row {
     /** The value of a column, or null if it is unknown. */
     public @Nullable Object get(int column) {
         return values[column];
+    }
+
+    /** All values; a view. */
+    public List<@Nullable Object> values() {
+        return Collections.unmodifiableList(Arrays.asList(values));
     }
 
     @Override

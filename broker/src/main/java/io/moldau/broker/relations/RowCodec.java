@@ -1,9 +1,6 @@
 package io.moldau.broker.relations;
 
 import io.moldau.protocol.wire.InvalidFrameException;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,47 +30,66 @@ public final class RowCodec {
 
     /** Encodes rows of equal size. */
     public static byte[] encode(List<Row> rows) {
-        ByteBuf out = Unpooled.buffer();
-        out.writeInt(rows.size()).writeInt(rows.isEmpty() ? 0 : rows.get(0).size());
+        Output out = new Output();
+        out.room(2 * Integer.BYTES)
+                .putInt(rows.size())
+                .putInt(rows.isEmpty() ? 0 : rows.get(0).size());
         Map<String, Integer> texts = new HashMap<>();
         for (Row row : rows) {
             // A row without columns still takes a byte, so that the size of the bytes bounds the number of rows.
-            out.writeByte(NULL);
+            out.tag(NULL, 0);
             for (int column = 0; column < row.size(); column++) {
                 write(row.get(column), texts, out);
             }
         }
-        byte[] bytes = ByteBufUtil.getBytes(out);
-        out.release();
-        return bytes;
+        return Arrays.copyOf(out.buffer.array(), out.buffer.position());
     }
 
-    private static void write(@Nullable Object value, Map<String, Integer> texts, ByteBuf out) {
+    private static void write(@Nullable Object value, Map<String, Integer> texts, Output out) {
         if (value == null) {
-            out.writeByte(NULL);
+            out.tag(NULL, 0);
         } else if (value instanceof Long number) {
             if (number == number.shortValue()) {
-                out.writeByte(INT16).writeShort(number.shortValue());
+                out.tag(INT16, Short.BYTES).putShort(number.shortValue());
             } else {
-                out.writeByte(INT64).writeLong(number);
+                out.tag(INT64, Long.BYTES).putLong(number);
             }
         } else if (value instanceof String text) {
             Integer earlier = texts.get(text);
             if (earlier == null) {
                 texts.put(text, texts.size());
                 byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-                out.writeByte(NEW_TEXT).writeInt(bytes.length).writeBytes(bytes);
+                out.tag(NEW_TEXT, Integer.BYTES + bytes.length)
+                        .putInt(bytes.length)
+                        .put(bytes);
             } else {
-                out.writeByte(EARLIER_TEXT).writeInt(earlier);
+                out.tag(EARLIER_TEXT, Integer.BYTES).putInt(earlier);
             }
         } else if (value instanceof Boolean truth) {
-            out.writeByte(truth ? TRUE : FALSE);
+            out.tag(truth ? TRUE : FALSE, 0);
         } else if (value instanceof Double number) {
-            out.writeByte(FLOAT64).writeDouble(number);
+            out.tag(FLOAT64, Double.BYTES).putDouble(number);
         } else {
             List<?> list = (List<?>) value;
-            out.writeByte(INT32_ARRAY).writeInt(list.size());
-            list.forEach(element -> out.writeInt((Integer) element));
+            ByteBuffer elements =
+                    out.tag(INT32_ARRAY, Integer.BYTES * (1 + list.size())).putInt(list.size());
+            list.forEach(element -> elements.putInt((Integer) element));
+        }
+    }
+
+    /** A buffer that grows. Netty's would make the query worker load Netty and a logger. */
+    private static final class Output {
+        private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+        ByteBuffer tag(byte tag, int valueBytes) {
+            return room(1 + valueBytes).put(tag);
+        }
+
+        ByteBuffer room(int bytes) {
+            if (buffer.remaining() < bytes) {
+                buffer = ByteBuffer.allocate(2 * buffer.position() + bytes).put(buffer.flip());
+            }
+            return buffer;
         }
     }
 

@@ -24,8 +24,7 @@ public record PartitionRow(
                     "partitions", "A partition, as the controller last described it")
             .partition(PartitionRow::partition)
             .text("topic_id", "The id of the topic", PartitionRow::topicId)
-            .integer(
-                    "leader", "The broker that leads it; null if none does", row -> row.isOffline() ? null : row.leader)
+            .integer("leader", "The broker that leads it, if one does", row -> row.isOffline() ? null : row.leader)
             .integer("leader_epoch", "Grows with each change of leader", PartitionRow::leaderEpoch)
             .bool(
                     "leader_is_preferred",
