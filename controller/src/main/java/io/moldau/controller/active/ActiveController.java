@@ -117,7 +117,7 @@ final class ActiveController implements Publisher.Listener {
      *
      * @param configs a view of all settings; once this controller is ready, changes come through {@link #onConfig}
      */
-    void begin(Map<ConfigEntity, Map<String, String>> configs) {
+    void begin(Map<ConfigEntity, Map<String, String>> configs, StandbyTopics standby) {
         MetadataStore store = context.store();
         context.publisher().open(this);
         BrokerReader.read(
@@ -127,10 +127,8 @@ final class ActiveController implements Publisher.Listener {
                         StorePaths.DELETE_TOPICS,
                         reads.then(deleting -> store.children(
                                 StorePaths.TOPICS,
-                                reads.then(names -> TopicReader.read(
-                                        store,
-                                        names,
-                                        reads.then(topics -> onRead(brokers, deleting, configs, topics)))))))));
+                                reads.then(names -> standby.take(
+                                        names, reads.then(topics -> onRead(brokers, deleting, configs, topics)))))))));
     }
 
     void end() {

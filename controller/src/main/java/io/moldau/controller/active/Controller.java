@@ -64,8 +64,11 @@ public final class Controller {
     /** Whether the connection to the store is lost: then no decision can be stored. */
     private boolean suspended;
 
+    private StandbyTopics standby;
+
     public Controller(ControllerContext context) {
         this.context = context;
+        this.standby = new StandbyTopics(context.store(), context.loop());
         this.election = new Election(context.store(), context.clock(), context.brokerId(), new Election.Listener() {
             @Override
             public void onElected(ElectedEpoch elected) {
@@ -76,6 +79,7 @@ public final class Controller {
             public void onResigned() {
                 end();
                 deletionWaiters.clear();
+                standby.standBy();
             }
         });
     }
@@ -84,6 +88,7 @@ public final class Controller {
     public void join() {
         context.loop().assertOnLoop();
         election.join();
+        standby.standBy();
     }
 
     /** To be called with each event of the session with the store, on the loop. */
@@ -92,6 +97,8 @@ public final class Controller {
         suspended = event instanceof SessionEvent.Suspended;
         if (event instanceof SessionEvent.Lost) {
             election.onSessionEnd();
+            standby.onSessionEnd();
+            standby = new StandbyTopics(context.store(), context.loop());
         } else if (event instanceof SessionEvent.Resumed) {
             election.recheck();
             renew();
@@ -320,7 +327,7 @@ public final class Controller {
     private void begin(ElectedEpoch elected) {
         end();
         active = new ActiveController(context, elected, deletionWaiters, metrics, this::onBroken);
-        active.begin(Collections.unmodifiableMap(configs));
+        active.begin(Collections.unmodifiableMap(configs), standby);
     }
 
     private void end() {

@@ -4,10 +4,10 @@ import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.policy.StoredTopic;
 import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.MalformedNodeException;
-import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoreReads;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
@@ -32,18 +32,18 @@ final class TopicReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicReader.class);
 
-    private final MetadataStore store;
+    private final StoreReads store;
     private final Consumer<Outcome<List<StoredTopic>>> done;
     private Map<String, StoredNode> topicNodes = Map.of();
     private Map<String, Set<Integer>> partitions = Map.of();
 
-    private TopicReader(MetadataStore store, Consumer<Outcome<List<StoredTopic>>> done) {
+    private TopicReader(StoreReads store, Consumer<Outcome<List<StoredTopic>>> done) {
         this.store = store;
         this.done = done;
     }
 
     /** Reads these topics; those that do not exist are missing from the result. */
-    static void read(MetadataStore store, Collection<String> names, Consumer<Outcome<List<StoredTopic>>> done) {
+    static void read(StoreReads store, Collection<String> names, Consumer<Outcome<List<StoredTopic>>> done) {
         new TopicReader(store, done).readTopics(List.copyOf(names));
     }
 

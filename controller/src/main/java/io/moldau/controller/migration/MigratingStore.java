@@ -149,6 +149,11 @@ public final class MigratingStore implements MetadataStore {
     }
 
     @Override
+    public boolean readsLocally() {
+        return current != null && current.store().readsLocally();
+    }
+
+    @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
         send(done, (state, answer) -> new FencedCommit(state, answer, () -> refuse(answer)).send(delegate(), ops));
     }

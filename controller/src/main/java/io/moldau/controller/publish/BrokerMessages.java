@@ -101,8 +101,8 @@ final class BrokerMessages {
                 && !state.isr().contains(broker.id());
     }
 
-    /** The live brokers, the controller, and the state of some partitions. */
-    UpdateMetadataRequest updateMetadata(BrokerRegistration to, Collection<TopicPartition> partitions) {
+    /** The state of some partitions, which is the same for every broker. */
+    List<UpdateMetadataTopicState> topicStates(Collection<TopicPartition> partitions) {
         Map<String, List<UpdateMetadataPartitionState>> byTopic = new TreeMap<>();
         for (TopicPartition key : partitions) {
             byTopic.computeIfAbsent(key.topic(), t -> new ArrayList<>())
@@ -114,6 +114,11 @@ final class BrokerMessages {
                 .topicId(topic(topic).id())
                 .partitionStates(states)
                 .build()));
+        return List.copyOf(topics);
+    }
+
+    /** The live brokers, the controller, and the state of some partitions. */
+    UpdateMetadataRequest updateMetadata(BrokerRegistration to, List<UpdateMetadataTopicState> topics) {
         return UpdateMetadataRequest.builder()
                 .controllerId(image.controllerId())
                 .controllerEpoch(image.controllerEpoch())

@@ -8,6 +8,7 @@ import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -149,7 +150,9 @@ final class BrokerUpdates {
     }
 
     private void addReplica(int brokerId, TopicPartition key) {
-        replicas.computeIfAbsent(brokerId, id -> new TreeSet<>()).add(key);
+        if (image.isLive(brokerId)) {
+            replicas.computeIfAbsent(brokerId, id -> new TreeSet<>()).add(key);
+        }
     }
 
     private List<Message> messages() {
@@ -157,7 +160,8 @@ final class BrokerUpdates {
         if (brokersChanged) {
             // First of all: a broker follows only leaders that it knows as live.
             for (BrokerRegistration broker : image.brokers().values()) {
-                result.add(metadata(broker, appeared.contains(broker.id()) ? everything() : List.of()));
+                result.add(metadata(
+                        broker, appeared.contains(broker.id()) ? messages.topicStates(everything()) : List.of()));
             }
         }
         for (BrokerRegistration broker : image.brokers().values()) {
@@ -166,9 +170,10 @@ final class BrokerUpdates {
                 result.add(new Message(broker, messages.leaderAndIsr(broker, partitions, fresh)));
             }
         }
+        List<UpdateMetadataTopicState> states = messages.topicStates(changed);
         for (BrokerRegistration broker : image.brokers().values()) {
             if (!changed.isEmpty() && !appeared.contains(broker.id())) {
-                result.add(metadata(broker, changed));
+                result.add(metadata(broker, states));
             }
         }
         removed.forEach((id, partitions) -> {
@@ -205,8 +210,8 @@ final class BrokerUpdates {
         return followed;
     }
 
-    private Message metadata(BrokerRegistration broker, Collection<TopicPartition> partitions) {
-        return new Message(broker, messages.updateMetadata(broker, partitions));
+    private Message metadata(BrokerRegistration broker, List<UpdateMetadataTopicState> states) {
+        return new Message(broker, messages.updateMetadata(broker, states));
     }
 
     private List<TopicPartition> everything() {

@@ -17,33 +17,39 @@ import java.util.function.Consumer;
 public final class BulkRead<T> {
 
     static final int MAX_IN_FLIGHT = 256;
+    /** Bounds how long the answers of one round trip occupy the loop. */
+    private static final int MAX_LOCAL_IN_FLIGHT = 16_384;
 
     private final Queue<String> waiting;
     private final BiConsumer<String, Consumer<Outcome<Optional<T>>>> request;
     private final Consumer<Outcome<Map<String, T>>> done;
     private final Map<String, T> found = new HashMap<>();
+    private final int maxInFlight;
     private int inFlight;
     private boolean ended;
 
     private BulkRead(
+            StoreReads store,
             Collection<String> paths,
             BiConsumer<String, Consumer<Outcome<Optional<T>>>> request,
             Consumer<Outcome<Map<String, T>>> done) {
         this.waiting = new ArrayDeque<>(paths);
         this.request = request;
+        this.maxInFlight = store.readsLocally() ? MAX_LOCAL_IN_FLIGHT : MAX_IN_FLIGHT;
         this.done = done;
     }
 
     /** Reads nodes, by path; the result leaves out those that do not exist, and any other error fails all of it. */
     public static void nodes(
-            MetadataStore store, Collection<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
-        new BulkRead<StoredNode>(paths, store::read, done).advance();
+            StoreReads store, Collection<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        new BulkRead<StoredNode>(store, paths, store::read, done).advance();
     }
 
     /** Lists children, by path; the result leaves out nodes that do not exist, and any other error fails all of it. */
     public static void children(
-            MetadataStore store, Collection<String> paths, Consumer<Outcome<Map<String, List<String>>>> done) {
+            StoreReads store, Collection<String> paths, Consumer<Outcome<Map<String, List<String>>>> done) {
         new BulkRead<List<String>>(
+                        store,
                         paths,
                         (path, listed) -> store.children(
                                 path,
@@ -56,7 +62,7 @@ public final class BulkRead<T> {
     }
 
     private void advance() {
-        while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty() && !ended) {
+        while (inFlight < maxInFlight && !waiting.isEmpty() && !ended) {
             String path = waiting.remove();
             inFlight++;
             request.accept(path, outcome -> onRead(path, outcome));

@@ -50,6 +50,11 @@ public final class MeasuredStore implements MetadataStore {
     }
 
     @Override
+    public boolean readsLocally() {
+        return store.readsLocally();
+    }
+
+    @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
         store.commit(ops, measured(done));
     }

@@ -1,7 +1,6 @@
 package io.moldau.controller.store;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,10 +14,7 @@ import java.util.function.Consumer;
  * then reads again and sets the next watch. No change is missed that way, though several may appear as one. A watch may
  * also run without a change. Watches end with their session.
  */
-public interface MetadataStore extends AutoCloseable {
-
-    /** For reads without a watch. */
-    Runnable NO_WATCH = () -> {};
+public interface MetadataStore extends StoreReads, AutoCloseable {
 
     /**
      * Begins the first session. Called once, before any other method.
@@ -30,31 +26,6 @@ public interface MetadataStore extends AutoCloseable {
 
     /** The current or last session; 0 before the first. A node with this owner was created by this broker. */
     long sessionId();
-
-    /**
-     * Reads a node; empty when it does not exist.
-     *
-     * @param watch runs when the node is written, deleted, or created after it did not exist; {@link #NO_WATCH} for
-     *     none
-     */
-    void read(String path, Runnable watch, Consumer<Outcome<Optional<StoredNode>>> done);
-
-    /** Reads a node without watching it. */
-    default void read(String path, Consumer<Outcome<Optional<StoredNode>>> done) {
-        read(path, NO_WATCH, done);
-    }
-
-    /**
-     * Lists a node's children by name, in no particular order; {@link StoreError#NO_NODE} when the node does not exist.
-     *
-     * @param watch runs when a child is created or deleted; {@link #NO_WATCH} for none
-     */
-    void children(String path, Runnable watch, Consumer<Outcome<List<String>>> done);
-
-    /** Lists a node's children without watching them. */
-    default void children(String path, Consumer<Outcome<List<String>>> done) {
-        children(path, NO_WATCH, done);
-    }
 
     /**
      * Commits all of {@code ops} or none, in one transaction. The results are in the order of the operations.

@@ -2,6 +2,7 @@ package io.moldau.controller.store;
 
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -69,6 +70,15 @@ public final class StorePaths {
 
     public static String topic(String name) {
         return TOPICS + "/" + name;
+    }
+
+    /** The topic to which a node below {@link #TOPICS} belongs; empty for other nodes. */
+    public static Optional<String> topicOf(String path) {
+        int start = TOPICS.length() + 1;
+        int end = path.indexOf('/', start);
+        return path.startsWith(TOPICS + "/")
+                ? Optional.of(path.substring(start, end < 0 ? path.length() : end))
+                : Optional.empty();
     }
 
     /** The parent of a topic's partitions. */

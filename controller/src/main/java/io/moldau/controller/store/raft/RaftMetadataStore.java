@@ -85,6 +85,11 @@ final class RaftMetadataStore implements MetadataStore {
     }
 
     @Override
+    public boolean readsLocally() {
+        return true;
+    }
+
+    @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
         long bytes = ops.stream().mapToLong(StoreOp::sizeBytes).sum();
         Consumer<StoreError> fail = error ->
