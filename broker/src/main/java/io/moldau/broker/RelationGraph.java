@@ -75,13 +75,21 @@ public final class RelationGraph {
                                         parts.control().controller()::image,
                                         InternalTopics::contains)
                                 .sources(),
-                        new ReplicaRelations(brokerId, parts.partitions(), parts.logs(), history, growth, loop)
+                        new ReplicaRelations(
+                                        brokerId,
+                                        parts.partitions(),
+                                        parts.logs(),
+                                        history,
+                                        growth,
+                                        loop,
+                                        ports.heapBytes())
                                 .sources(),
                         new CoordinatorRelations(
                                         brokerId,
                                         parts.groups(),
                                         parts.transactions().coordinators(),
-                                        loop)
+                                        loop,
+                                        ports.heapBytes())
                                 .sources(),
                         metrics.relations(brokerId, parts.server(), loop))
                 .flatMap(List::stream)

@@ -65,7 +65,7 @@ class QueriesIT {
                     first,
                     questions.next(),
                     1,
-                    "\n3 +orders +3 +\\d+\nmoldau: rows of broker 3 are missing: it is not live");
+                    "\n3 +orders +3 +[1-9]\\d*\nmoldau: rows of broker 3 are missing: it is not live");
             ask(first, questions.next(), 0, "leader +orders +\\d +3 +[12]\n");
 
             Files.writeString(cluster.broker(1).directory().resolveSibling("QUERIES.md"), guide.withOutputs(outputs));
@@ -103,7 +103,8 @@ class QueriesIT {
 
     @Test
     void aKafkaBrokerIsNamedAsMissingAndTheWorkerEndsWithItsBroker() {
-        try (Cluster cluster = Cluster.start("QueriesIT-mixed", broker -> {}, 1)) {
+        try (Cluster cluster =
+                Cluster.start("QueriesIT-mixed", broker -> broker.with("zookeeper.session.timeout.ms", "6000"), 1)) {
             String kafka = cluster.add(BrokerKind.KAFKA, 2, broker -> {}).bootstrap();
             ask(kafka, "select count(*) n from brokers", 0, "^N\n2\n$");
             ask(kafka, "select broker from log_dirs", 1, "^BROKER\n1\n.*broker 2 .* Apache Kafka");

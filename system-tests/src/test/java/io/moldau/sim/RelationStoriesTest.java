@@ -115,10 +115,14 @@ class RelationStoriesTest {
         world.broker(3).pause();
         assertThat(gather("replicas", "broker").missing()).isEqualTo(Map.of(3, "it did not answer within 1000 ms"));
 
+        long killMs = world.broker(1).clock().wallMs();
         world.broker(3).kill();
         awaitRows("brokers", "broker live", rows -> rows.contains("[3, false]"));
         awaitRows("followers", "broker in_sync", rows -> Collections.frequency(rows, "[3, false]") == 2);
         assertThat(gather("replicas", "broker").missing()).isEqualTo(Map.of(3, "it is not live"));
+        assertThat(gather("followers", "behind_ms").rows("followers"))
+                .allSatisfy(row -> assertThat((Long) row.get(0))
+                        .isLessThanOrEqualTo(world.broker(1).clock().wallMs() - killMs));
         assertThat(rows("events", "kind before after")).contains("[live_brokers, [1, 2, 3], [1, 2]]");
 
         List<String> stayed = rows("replicas", "broker partition in_sync_since");

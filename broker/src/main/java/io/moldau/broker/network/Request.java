@@ -201,11 +201,8 @@ public final class Request {
         long sentNs = connection.nowNs();
         ListenerMetrics metrics = connection.metrics();
         metrics.countRequest(frameBytes);
-        metrics.deprecated()
-                .count(
-                        header.apiKey(),
-                        header.apiVersion(),
-                        connection.details().software());
+        Software software = connection.details().software();
+        metrics.deprecated().count(header.apiKey(), header.apiVersion(), software);
         times.recordIn(metrics.of(header.apiKey()), this, sentNs);
         if (variant != null) {
             times.recordIn(metrics.of(variant), this, sentNs);

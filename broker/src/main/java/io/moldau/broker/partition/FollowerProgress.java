@@ -11,6 +11,7 @@ final class FollowerProgress {
     /** Before the first fetch. */
     private static final long UNKNOWN = -1;
 
+    private final long startMs;
     private long endOffset = UNKNOWN;
     private long logStartOffset = UNKNOWN;
     private long brokerEpoch = UNKNOWN;
@@ -21,9 +22,11 @@ final class FollowerProgress {
     private long caughtUpMs;
 
     /**
-     * @param caughtUpMs the time at which the leader took over, for an in-sync follower; otherwise a time long before
+     * @param startMs when the leader took over
+     * @param caughtUpMs the same time for an in-sync follower; otherwise a time long before
      */
-    FollowerProgress(long caughtUpMs) {
+    FollowerProgress(long startMs, long caughtUpMs) {
+        this.startMs = startMs;
         this.caughtUpMs = caughtUpMs;
     }
 
@@ -81,9 +84,9 @@ final class FollowerProgress {
         return endOffset >= leaderEnd || nowMs - caughtUpMs <= maxLagMs;
     }
 
-    /** The time since it last had all records of the leader; 0 if it has them now. */
+    /** The time since it last had all records of the leader, or since the leader took over; 0 if it has them. */
     long behindMs(long leaderEnd, long nowMs) {
-        return endOffset >= leaderEnd ? 0 : nowMs - caughtUpMs;
+        return endOffset >= leaderEnd ? 0 : nowMs - Math.max(startMs, caughtUpMs);
     }
 
     @Override

@@ -49,7 +49,7 @@ final class LeaderState {
         long longAgoMs = nowMs - ports.replication().maxLagMs() - 1;
         for (int replica : leader.replicas()) {
             if (replica != ports.brokerId()) {
-                followers.put(replica, new FollowerProgress(leader.isr().contains(replica) ? nowMs : longAgoMs));
+                followers.put(replica, new FollowerProgress(nowMs, leader.isr().contains(replica) ? nowMs : longAgoMs));
             }
         }
     }

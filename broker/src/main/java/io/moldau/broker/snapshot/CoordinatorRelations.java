@@ -29,17 +29,20 @@ public final class CoordinatorRelations {
     private final Coordinators<GroupShard> groups;
     private final Coordinators<TransactionCoordinator> transactions;
     private final Loop loop;
+    private final long heapBytes;
 
     /** @param loop the controller loop */
     public CoordinatorRelations(
             int brokerId,
             Coordinators<GroupShard> groups,
             Coordinators<TransactionCoordinator> transactions,
-            Loop loop) {
+            Loop loop,
+            long heapBytes) {
         this.brokerId = brokerId;
         this.groups = groups;
         this.transactions = transactions;
         this.loop = loop;
+        this.heapBytes = heapBytes;
     }
 
     /** The sources, for the catalog. */
@@ -66,8 +69,11 @@ public final class CoordinatorRelations {
     private <C extends ActiveCoordinator, T> CompletableFuture<List<T>> collect(
             Coordinators<C> coordinators, Function<C, List<T>> description) {
         CompletableFuture<List<T>> all = new CompletableFuture<>();
+        CaptureLimit limit = new CaptureLimit(heapBytes);
         coordinators.<List<T>>queryAll(
-                loop, (coordinator, done) -> done.accept(description.apply(coordinator)), (results, anyLoading) -> {
+                loop,
+                (coordinator, done) -> done.accept(limit.describe(coordinator, description)),
+                (results, anyLoading) -> {
                     if (anyLoading) {
                         all.completeExceptionally(new ApiException(
                                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "it is still loading " + coordinators.topic()));
@@ -75,7 +81,7 @@ public final class CoordinatorRelations {
                         all.complete(results.stream().flatMap(List::stream).toList());
                     }
                 });
-        return all;
+        return all.thenApply(limit::requireComplete);
     }
 
     private GroupRow row(GroupStatus status) {

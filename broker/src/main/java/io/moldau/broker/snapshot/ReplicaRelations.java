@@ -32,16 +32,24 @@ public final class ReplicaRelations {
     private final MetadataHistory history;
     private final DiskGrowth growth;
     private final Loop loop;
+    private final long heapBytes;
 
     /** @param loop the controller loop */
     public ReplicaRelations(
-            int brokerId, Partitions partitions, LogStore logs, MetadataHistory history, DiskGrowth growth, Loop loop) {
+            int brokerId,
+            Partitions partitions,
+            LogStore logs,
+            MetadataHistory history,
+            DiskGrowth growth,
+            Loop loop,
+            long heapBytes) {
         this.brokerId = brokerId;
         this.partitions = partitions;
         this.logs = logs;
         this.history = history;
         this.growth = growth;
         this.loop = loop;
+        this.heapBytes = heapBytes;
     }
 
     /** The sources, for the catalog. */
@@ -57,8 +65,9 @@ public final class ReplicaRelations {
 
     private <T> CompletableFuture<List<T>> scan(Function<Partition, List<T>> description) {
         CompletableFuture<List<T>> rows = new CompletableFuture<>();
-        ReplicaScan.run(partitions, description, loop, rows::complete);
-        return rows;
+        CaptureLimit limit = new CaptureLimit(heapBytes);
+        ReplicaScan.run(partitions, partition -> limit.describe(partition, description), loop, rows::complete);
+        return rows.thenApply(limit::requireComplete);
     }
 
     private CompletableFuture<List<ReplicaRow>> scanReplicas() {
@@ -115,7 +124,7 @@ public final class ReplicaRelations {
                         row -> row.endOffset() < 0 ? null : row.leaderEndOffset() - row.endOffset())
                 .integer(
                         "behind_ms",
-                        "The time since it had all records; an estimate until it has caught up once in this leader epoch",
+                        "The time since it had all records, at most the age of the leader epoch",
                         FollowerStatus::behindMs);
     }
 
