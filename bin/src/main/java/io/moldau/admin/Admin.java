@@ -56,6 +56,9 @@ public interface Admin extends AutoCloseable {
     /** The SCRAM credentials of the cluster's users; usable until this client is closed. */
     UserAdmin users();
 
+    /** The cluster's rules and invariants; usable until this client is closed. */
+    RuleAdmin rules();
+
     /** The cluster's delegation tokens; usable until this client is closed. */
     TokenAdmin tokens();
 

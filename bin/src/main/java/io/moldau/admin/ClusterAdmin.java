@@ -219,6 +219,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public RuleAdmin rules() {
+        return new ClusterRules(router);
+    }
+
+    @Override
     public TokenAdmin tokens() {
         return new ClusterTokens(router);
     }

@@ -68,6 +68,11 @@ import io.moldau.cli.records.ConsumerReader;
 import io.moldau.cli.records.GroupConsumerReader;
 import io.moldau.cli.records.Produce;
 import io.moldau.cli.records.ProducerWriter;
+import io.moldau.cli.rules.InvariantsCheck;
+import io.moldau.cli.rules.RulesList;
+import io.moldau.cli.rules.RulesLoad;
+import io.moldau.cli.rules.RulesRemove;
+import io.moldau.cli.rules.RulesShow;
 import io.moldau.cli.top.TerminalScreen;
 import io.moldau.cli.top.Top;
 import io.moldau.cli.topic.TopicAlter;
@@ -204,6 +209,18 @@ final class Commands {
                         "doctor",
                         "Find what is wrong with a cluster, and what to do about it",
                         c -> new Doctor(c, admins, InstantSource.system(), Pause::real))
+                .add(
+                        "invariants",
+                        "List what violates the invariants of a cluster",
+                        c -> new InvariantsCheck(c, admins, Pause::real))
+                .add(
+                        "rules list",
+                        "List the relations that rules derive, with their status",
+                        c -> new RulesList(c, admins))
+                .add("rules show", "Print a rule file of the cluster", c -> new RulesShow(c, admins))
+                .add("rules check", "Check a rule file without loading it", c -> new RulesLoad(c, admins, true))
+                .add("rules load", "Load or replace a rule file", c -> new RulesLoad(c, admins, false))
+                .add("rules remove", "Remove a rule file", c -> new RulesRemove(c, admins))
                 .add(
                         "top",
                         "Show what brokers, topics and groups do at the moment",

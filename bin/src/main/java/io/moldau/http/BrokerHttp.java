@@ -225,6 +225,7 @@ public final class BrokerHttp implements AutoCloseable {
             Broker current = broker;
             if (current != null) {
                 RegistryMetrics.write(current.monitoring().metrics().registry(), out);
+                RuleMetrics.write(current.relations().rules().report(), out);
                 GroupLagReader reader = lags;
                 StateMetrics.write(
                         current.id(),

@@ -18,6 +18,7 @@ import io.moldau.admin.Probe;
 import io.moldau.admin.ProbeAdmin;
 import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.QuotaAdmin;
+import io.moldau.admin.RuleAdmin;
 import io.moldau.admin.TokenAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
@@ -49,6 +50,7 @@ public final class FakeAdmin implements Admin {
     public final FakeUsers users = new FakeUsers();
     public final FakeMetadataStore store = new FakeMetadataStore();
     public final FakeLogs logs = new FakeLogs();
+    public final FakeRules rules = new FakeRules();
     public final List<CoordinatorDescription> coordinators = new ArrayList<>();
     public final Map<Integer, Probe> probes = new TreeMap<>();
     public boolean closed;
@@ -148,6 +150,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public MetadataAdmin metadataStore() {
         return store;
+    }
+
+    @Override
+    public RuleAdmin rules() {
+        return rules;
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class Broker {
         GroupCoordinatorKind groupKind = new GroupCoordinatorKind(config.groups(), ports.clock(), ports::random);
         this.groups = new Coordinators<>(groupKind, config.coordinator(), ports.partitionLoops(), ports.clock());
         Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
-        this.relations = new RelationGraph(id, config, ports, dialer, metadata);
+        this.relations = new RelationGraph(id, config, ports, dialer, metadata, configs.broker());
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
         this.partitions = new Partitions(
                 id,
@@ -283,6 +283,7 @@ public final class Broker {
     private CompletableFuture<Broker> join(boolean lostWrites) {
         metadata.listenToDeletions(topics -> groups.runOnAll(shard -> shard.topicsDeleted(topics)));
         metadata.listen(control.controllerChannel()::onImage);
+        relations.rules().start(membership, control.controller());
         BrokerNode node = new BrokerNode(
                 advertised, config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
         return registration
@@ -341,6 +342,7 @@ public final class Broker {
      */
     public CompletableFuture<Void> stop() {
         stopping = true;
+        relations.rules().stop();
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
         ports.controllerLoop().run(() -> control.handOverLeadership(() -> handedOver.complete(null)));
         if (!config.usesZooKeeper()) {

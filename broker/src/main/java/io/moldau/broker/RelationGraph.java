@@ -6,6 +6,11 @@ import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.query.DescribeRelationsHandler;
 import io.moldau.broker.api.query.FetchRelationsHandler;
 import io.moldau.broker.api.query.QueryHandler;
+import io.moldau.broker.api.rules.AlterRulesHandler;
+import io.moldau.broker.api.rules.DescribeRulesHandler;
+import io.moldau.broker.api.rules.FetchChangesHandler;
+import io.moldau.broker.log.store.StrayFiles;
+import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataHistory;
 import io.moldau.broker.metadata.TopicConfigs;
@@ -15,10 +20,14 @@ import io.moldau.broker.relations.Catalog;
 import io.moldau.broker.relations.ClusterGatherer;
 import io.moldau.broker.relations.Gatherer;
 import io.moldau.broker.relations.LocalFragments;
+import io.moldau.broker.rules.LocalChanges;
+import io.moldau.broker.rules.RuleContext;
+import io.moldau.broker.rules.Rules;
 import io.moldau.broker.snapshot.CoordinatorRelations;
 import io.moldau.broker.snapshot.DiskGrowth;
 import io.moldau.broker.snapshot.MetadataRelations;
 import io.moldau.broker.snapshot.ReplicaRelations;
+import io.moldau.broker.snapshot.StrayRelations;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.QueryConfig;
@@ -36,8 +45,16 @@ public final class RelationGraph {
     private final LocalFragments local;
     private final Gatherer gatherer;
     private final Queries queries;
+    private final LocalChanges changes;
+    private final Rules rules;
 
-    RelationGraph(int brokerId, BrokerConfig config, BrokerPorts ports, Dialer dialer, MetadataCache metadata) {
+    RelationGraph(
+            int brokerId,
+            BrokerConfig config,
+            BrokerPorts ports,
+            Dialer dialer,
+            MetadataCache metadata,
+            CurrentBrokerConfig current) {
         this.brokerId = brokerId;
         this.ports = ports;
         this.network = config.network();
@@ -58,6 +75,19 @@ public final class RelationGraph {
                 ports.controllerLoop(),
                 ports.background(),
                 QueryConfig.of(config.settings()));
+        RuleContext context = new RuleContext(
+                brokerId,
+                () -> current.get().rules(),
+                catalog,
+                metadata::image,
+                dialer,
+                network.interBrokerListener(),
+                ports.jobThreads(),
+                ports.random(),
+                ports.heapBytes());
+        this.changes = new LocalChanges(local, context);
+        this.rules = new Rules(context, ports.store(), changes);
+        current.listen(changed -> rules.reconfigure());
     }
 
     /** Registers the relations over the broker's own state, before it receives metadata. */
@@ -66,6 +96,7 @@ public final class RelationGraph {
         parts.metadata().listenToUpdates(history::onUpdate);
         DiskGrowth growth = new DiskGrowth(ports.disks(), ports.clock());
         metrics.onTick(growth::sample);
+        metrics.addInvariants(rules::report);
         Loop loop = ports.controllerLoop();
         catalog.registerFixed(() -> Stream.of(
                         new MetadataRelations(
@@ -84,6 +115,10 @@ public final class RelationGraph {
                                         loop,
                                         ports.heapBytes())
                                 .sources(),
+                        StrayRelations.sources(
+                                brokerId,
+                                () -> StrayFiles.find(parts.logs(), ports.jobThreads(), loop),
+                                parts.control().controller()::image),
                         new CoordinatorRelations(
                                         brokerId,
                                         parts.groups(),
@@ -106,10 +141,18 @@ public final class RelationGraph {
         return gatherer;
     }
 
+    /** The rules and invariants over them. */
+    public Rules rules() {
+        return rules;
+    }
+
     List<ApiHandler<?>> handlers() {
         return List.of(
                 new InterBrokerOnly<>(new FetchRelationsHandler(local), network),
                 new DescribeRelationsHandler(catalog, ports.controllerLoop()),
-                new QueryHandler(queries));
+                new QueryHandler(queries),
+                new InterBrokerOnly<>(new FetchChangesHandler(changes), network),
+                new AlterRulesHandler(rules),
+                new DescribeRulesHandler(rules));
     }
 }

@@ -31,6 +31,7 @@ public record BrokerConfig(
         ControlConfig control,
         AuthorizerConfig authorizer,
         GroupConfig groups,
+        RulesConfig rules,
         TransactionConfig transactions,
         HttpConfig http,
         List<String> warnings) {
@@ -73,6 +74,7 @@ public record BrokerConfig(
                 ControlConfig.of(settings),
                 AuthorizerConfig.of(settings, validation),
                 GroupConfig.of(settings),
+                RulesConfig.of(settings),
                 TransactionConfig.of(settings),
                 HttpConfig.of(settings),
                 validation.warnings());

@@ -38,6 +38,7 @@ final class LayerRules {
                 theLogDoesNotDependOnItsStore(),
                 thePartsOfTheLogDoNotDependOnIt(),
                 policiesArePure(),
+                datalogDependsOnTheJdkAlone(),
                 theConsumersLoopDoesNotDependOnTheUsersThread(),
                 noCyclesBelow("broker"),
                 noCyclesBelow("consumer"),
@@ -140,6 +141,16 @@ final class LayerRules {
                 .resideInAnyPackage(root + ".broker.log", in("broker.log.store"))
                 .as("the packages below broker.log, except the store, depend neither on the log nor on its store")
                 .allowEmptyShould(true);
+    }
+
+    private ArchRule datalogDependsOnTheJdkAlone() {
+        return classes()
+                .that()
+                .resideInAPackage(in("broker.rules.datalog"))
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(in("broker.rules.datalog"), "java..", "org.jspecify..")
+                .as("the Datalog engine depends on the JDK alone");
     }
 
     private ArchRule policiesArePure() {

@@ -56,6 +56,8 @@ public final class SimNode {
             Map.entry("log.segment.bytes", "4096"),
             // The invariants require every committed record, which compaction deletes.
             Map.entry("log.cleaner.enable", "false"),
+            // Only the tests of rules pay for them.
+            Map.entry("moldau.rules.interval.ms", "0"),
             Map.entry("log.index.interval.bytes", "256"),
             Map.entry("producer.id.expiration.check.interval.ms", "200"),
             Map.entry("log.index.size.max.bytes", "1024"),

@@ -18,7 +18,9 @@ import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import io.moldau.sim.plant.Plant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -59,6 +61,7 @@ final class Simulation {
     private @Nullable ChangingTopic changing;
     private @Nullable SimTransactions transactions;
     private @Nullable CommittedTransactions committed;
+    private final Map<String, String> settings = new HashMap<>();
     private boolean stranded;
 
     Simulation(long seed) {
@@ -92,6 +95,12 @@ final class Simulation {
     /** Plants a bug in the run. */
     Simulation with(Plant plant) {
         plant.sow(world);
+        return this;
+    }
+
+    /** Adds a setting of every broker. */
+    Simulation with(String key, String value) {
+        settings.put(key, value);
         return this;
     }
 
@@ -130,7 +139,8 @@ final class Simulation {
     }
 
     private void begin() {
-        world.addBrokers(BROKERS, variant.brokers());
+        variant.brokers().forEach(settings::putIfAbsent);
+        world.addBrokers(BROKERS, settings);
         world.invariants().expect(TOPIC, Retained.ALL);
         if (variant.isCleaned()) {
             world.invariants().expect(GroupCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);

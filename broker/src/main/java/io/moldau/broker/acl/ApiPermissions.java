@@ -159,6 +159,11 @@ public final class ApiPermissions {
                                 DESCRIBE_GROUP,
                                 DESCRIBE_TRANSACTIONAL_ID));
 
+            // Rules
+            case FETCH_CHANGES -> requires(CLUSTER_ACTION);
+            case ALTER_RULES -> requires(ALTER_CLUSTER);
+            case DESCRIBE_RULES -> requires(DESCRIBE_CLUSTER).and(inHandler(ALTER_CLUSTER));
+
             // Delegation tokens: their owners and renewers need no ACL.
             case CREATE_DELEGATION_TOKEN -> inHandler(CREATE_TOKENS);
             case DESCRIBE_DELEGATION_TOKEN -> inHandler(DESCRIBE_TOKEN, DESCRIBE_TOKENS);

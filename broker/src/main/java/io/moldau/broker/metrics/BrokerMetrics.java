@@ -3,6 +3,7 @@ package io.moldau.broker.metrics;
 import com.codahale.metrics.MetricRegistry;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.relations.Source;
+import io.moldau.broker.rules.RuleReport;
 import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.metrics.Attributes;
@@ -44,6 +45,13 @@ public final class BrokerMetrics {
     /** The metrics by the names of their MBeans, such as {@code kafka.server:type=ReplicaManager,name=LeaderCount}. */
     public MetricRegistry registry() {
         return table.registry();
+    }
+
+    /** Adds the gauges of the invariants. Both are 0 on every broker but the controller. */
+    public void addInvariants(Supplier<RuleReport> report) {
+        MetricGroup group = new MetricGroup(table, "moldau", "Invariants");
+        group.gauge("ViolationCount", () -> report.get().violations());
+        group.gauge("Checked", () -> report.get().isComplete() ? 1 : 0);
     }
 
     /** The relations over these metrics and over the connections, for the catalog. */

@@ -80,7 +80,7 @@ public final class LocalFragments {
     }
 
     /** Captures a fragment for each relation of a request; on the controller loop, like {@code done}. */
-    void capture(FetchRelationsRequest request, Consumer<List<Fragment>> done) {
+    public void capture(FetchRelationsRequest request, Consumer<List<Fragment>> done) {
         if (captures >= MAX_CAPTURES) {
             done.accept(missing(request, brokerId, "it is busy with other queries"));
             return;

@@ -118,13 +118,12 @@ public final class Controller {
         }
     }
 
-    /**
-     * The state of the cluster as this controller knows it; empty when this broker is not the controller. On the loop.
-     */
+    /** The state of the cluster; empty unless this broker is the controller and has read it all. On the loop. */
     public Optional<ClusterImage> image() {
         context.loop().assertOnLoop();
-        return Optional.ofNullable(active)
-                .map(controller -> controller.decisions().image());
+        return active != null && active.isReady()
+                ? Optional.of(active.decisions().image())
+                : Optional.empty();
     }
 
     /** The controller's metrics. */

@@ -9,6 +9,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -139,6 +140,15 @@ public final class LogDir {
     /** Why the directory is offline, or null while it is online. */
     public @Nullable LogDirFailure failure() {
         return failure.get();
+    }
+
+    /** Why one of these directories is offline, or null. */
+    public static @Nullable LogDirFailure firstFailure(List<LogDir> directories) {
+        return directories.stream()
+                .map(LogDir::failure)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     public boolean isOnline() {

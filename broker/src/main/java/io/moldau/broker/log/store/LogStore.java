@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -126,7 +125,7 @@ public final class LogStore {
             runs.addAll(opening.runs());
             unusable.addAll(opening.unusable());
             unopened.putAll(opening.unopened());
-            failureAtStart = failure();
+            failureAtStart = LogDir.firstFailure(directories());
             opening.logs().forEach(log -> {
                 logs.put(log.partition(), log);
                 placement.added(log.dir());
@@ -148,6 +147,12 @@ public final class LogStore {
     public @Nullable Log find(TopicPartition partition) {
         loop.assertOnLoop();
         return logs.get(partition);
+    }
+
+    /** Whether the store has the files of a partition in this directory, or is creating or deleting its log. */
+    boolean mayOwn(TopicPartition partition, LogDir dir) {
+        Log log = logs.get(partition);
+        return dir == (log == null ? unopened.get(partition) : log.dir()) || queues.isBusy(partition);
     }
 
     /** What the cleaner did last. Any thread. */
@@ -217,20 +222,11 @@ public final class LogStore {
         if (replica == ReplicaStatus.NEW) {
             return null;
         }
-        LogDirFailure failure = failure();
+        LogDirFailure failure = LogDir.firstFailure(directories());
         if (failure != null) {
             return "it may be in a directory that is offline: " + failure.message();
         }
         return placement.refusal(replica);
-    }
-
-    /** Why one of the directories is offline, or null. */
-    private @Nullable LogDirFailure failure() {
-        return directories().stream()
-                .map(LogDir::failure)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
     }
 
     private void finish(

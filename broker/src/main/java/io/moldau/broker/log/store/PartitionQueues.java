@@ -24,6 +24,11 @@ final class PartitionQueues {
         task.run();
     }
 
+    /** Whether a task of the partition is running. */
+    boolean isBusy(TopicPartition partition) {
+        return waiting.containsKey(partition);
+    }
+
     /** The running task of the partition has ended. */
     void finished(TopicPartition partition) {
         ArrayDeque<Runnable> queue = waiting.remove(partition);

@@ -15,7 +15,7 @@ final class Aggregation {
     private static final class Group {
         private long derivations;
 
-        /** Exact, so that the result does not depend on the order in which decimals came and went. */
+        /** Exact, so that the result does not depend on the order in which reals came and went. */
         private BigDecimal sum = BigDecimal.ZERO;
 
         /** For min and max: the weight of each value, since any may become the extreme. */
@@ -29,13 +29,16 @@ final class Aggregation {
     private final Map<Tuple, Group> groups = new HashMap<>();
     private final Map<Tuple, Group> changed = new LinkedHashMap<>();
     private long valueCount;
-    private boolean isDecimal;
+    private boolean isReal;
 
     Aggregation(Rule.Aggregate aggregate) {
         this.aggregate = aggregate;
     }
 
-    /** Adds derivations, or removes them if {@code weight} is negative. The row has the aggregate's argument in its column. */
+    /**
+     * Adds derivations, or removes them if {@code weight} is negative. The row has the aggregate's argument in its
+     * column.
+     */
     void add(Tuple row, long weight) {
         Tuple key = row.with(aggregate.column(), null);
         Object value = Objects.requireNonNull(row.get(aggregate.column()));
@@ -44,8 +47,8 @@ final class Aggregation {
         group.derivations = Math.addExact(group.derivations, weight);
         switch (aggregate.aggregator()) {
             case COUNT, SUM -> {
-                isDecimal = value instanceof Double;
-                BigDecimal exact = isDecimal ? BigDecimal.valueOf((Double) value) : BigDecimal.valueOf((Long) value);
+                isReal = value instanceof Double;
+                BigDecimal exact = isReal ? BigDecimal.valueOf((Double) value) : BigDecimal.valueOf((Long) value);
                 group.sum = group.sum.add(exact.multiply(BigDecimal.valueOf(weight)));
             }
             case MIN, MAX -> {
@@ -84,8 +87,8 @@ final class Aggregation {
     }
 
     private @Nullable Object valueOf(BigDecimal sum) {
-        if (isDecimal) {
-            return ValueType.decimal(sum.doubleValue());
+        if (isReal) {
+            return ValueType.real(sum.doubleValue());
         }
         return sum.toBigInteger().bitLength() < Long.SIZE ? sum.longValue() : null;
     }

@@ -17,7 +17,9 @@ final class BudgetMeter {
 
     private static final int STEPS_PER_READING = 1_000;
 
-    /** Steps that take longer were interrupted, by a pause of the process or by other threads; the rule is not to blame. */
+    /**
+     * Steps that take longer were interrupted, by a pause of the process or by other threads; the rule is not to blame.
+     */
     private static final long MAX_NANOS_PER_READING = 5_000_000;
 
     private final Budget budget;
@@ -35,7 +37,10 @@ final class BudgetMeter {
         this.lastReading = budget.nanos().getAsLong();
     }
 
-    /** The rule examines one row. Like a sampling profiler, the meter charges the rule that runs when it reads the clock. */
+    /**
+     * The rule examines one row. Like a sampling profiler, the meter charges the rule that runs when it reads the
+     * clock.
+     */
     void step(Rule rule) {
         if (isExempt || ++steps < STEPS_PER_READING) {
             return;

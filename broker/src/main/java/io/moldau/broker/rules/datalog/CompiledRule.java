@@ -13,7 +13,9 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
-/** A rule with its tables, and a plan for each place where its evaluation may start. Plans are made when first needed. */
+/**
+ * A rule with its tables, and a plan for each place where its evaluation may start. Plans are made when first needed.
+ */
 final class CompiledRule {
     private final Rule rule;
     private final RowPattern head;
@@ -61,7 +63,7 @@ final class CompiledRule {
 
     /** Finds the derivations of these rows, and possibly of others. */
     void rederive(Collection<Tuple> rows, Join join) {
-        RowPattern plain = head.filter(term -> !(term instanceof Term.Arithmetic));
+        RowPattern plain = head.filter(term -> term instanceof Term.Variable || term instanceof Term.Constant);
         for (Tuple row : rows) {
             if (join.bind(plain, row)) {
                 plans.computeIfAbsent(head, first -> plan().given(plain)).run(join, 1);
@@ -79,7 +81,8 @@ final class CompiledRule {
     }
 
     /**
-     * Finds the derivations that the changes in an atom's table add, with positive weights, or remove, with negative ones.
+     * Finds the derivations that the changes in an atom's table add, with positive weights, or remove, with negative
+     * ones.
      *
      * @param wanted selects the changes by their weight; must refuse 0
      */

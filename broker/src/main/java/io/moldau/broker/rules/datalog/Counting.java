@@ -8,8 +8,8 @@ import java.util.function.ObjLongConsumer;
 
 /**
  * Maintains a relation without recursion by counting the derivations of each row (Gupta, Mumick and Subrahmanian,
- * "Maintaining Views Incrementally", 1993). The change of a join is the sum, over its atoms, of that atom's change joined
- * with the new version of the atoms before it and the old version of those after it.
+ * "Maintaining Views Incrementally", 1993). The change of a join is the sum, over its atoms, of that atom's change
+ * joined with the new version of the atoms before it and the old version of those after it.
  */
 final class Counting implements Maintenance {
     private final List<CompiledRule> rules;

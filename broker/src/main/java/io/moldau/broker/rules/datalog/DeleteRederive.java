@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Maintains recursive relations, in which counts fail because the rows of a cycle support each other. It deletes every
  * row that has lost a derivation, restores those that have another, and inserts what is new (DRed: Gupta, Mumick and
- * Subrahmanian, "Maintaining Views Incrementally", 1993). Each fixpoint is semi-naive: an iteration starts only from the
- * rows that the one before has found.
+ * Subrahmanian, "Maintaining Views Incrementally", 1993). Each fixpoint is semi-naive: an iteration starts only from
+ * the rows that the one before has found.
  */
 final class DeleteRederive implements Maintenance {
     private static final int DELETE = -1;

@@ -13,8 +13,8 @@ import java.util.Optional;
  * The derived relations of a program, over inputs that change. The first evaluation derives everything; each later one
  * joins only what has changed, and has the same result. For one thread at a time.
  *
- * <p>A rule that exceeds the budget is switched off for the life of this object. Its relation fails, with all that depend
- * on it: under a negation or an aggregate, missing rows would become wrong rows.
+ * <p>A rule that exceeds the budget is switched off for the life of this object. Its relation fails, with all that
+ * depend on it: under a negation or an aggregate, missing rows would become wrong rows.
  */
 public final class Evaluation {
     private record Maintained(Stratum stratum, Maintenance maintenance, boolean isExempt) {}
@@ -58,7 +58,9 @@ public final class Evaluation {
         table(input).add(row, copies);
     }
 
-    /** Follows the changes since the last call, and returns all derived relations in the order of their declarations. */
+    /**
+     * Follows the changes since the last call, and returns all derived relations in the order of their declarations.
+     */
     public List<Derived> evaluate() {
         for (Iterator<Maintained> remaining = strata.iterator(); remaining.hasNext(); ) {
             Maintained next = remaining.next();

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Orders the body of a rule, greedily: first whatever only filters, then the constraints that bind a variable, then the
- * atom with the most bound variables.
+ * Orders the body of a rule, greedily: first whatever only filters, then assignments, then the atom with the most
+ * bound variables, then the elements of an array, and last an atom that has to be read whole.
  */
 final class JoinPlan {
     private final Rule rule;
@@ -49,8 +49,10 @@ final class JoinPlan {
     /** The steps that remain. This uses the plan up. */
     Join.Step remaining() {
         return test().or(this::exclude)
-                .or(this::solve)
-                .or(this::scan)
+                .or(() -> solve(Constraint.Operator.EQUAL))
+                .or(() -> scan(1))
+                .or(() -> solve(Constraint.Operator.IN))
+                .or(() -> scan(0))
                 .orElse((join, weight) -> join.derive(head, weight));
     }
 
@@ -75,9 +77,9 @@ final class JoinPlan {
                 });
     }
 
-    private Optional<Join.Step> solve() {
+    private Optional<Join.Step> solve(Constraint.Operator operator) {
         return constraints.stream()
-                .filter(constraint -> constraint.binds(bound) != null)
+                .filter(constraint -> constraint.operator() == operator && constraint.binds(bound) != null)
                 .findFirst()
                 .map(constraint -> {
                     int slot = Objects.requireNonNull(constraint.binds(bound)).slot();
@@ -88,9 +90,9 @@ final class JoinPlan {
                 });
     }
 
-    private Optional<Join.Step> scan() {
+    private Optional<Join.Step> scan(int minBoundVariables) {
         return atoms.stream()
-                .filter(atom -> !isNegated(atom))
+                .filter(atom -> !isNegated(atom) && boundVariables(atom) >= minBoundVariables)
                 .max(Comparator.comparingLong(this::boundVariables))
                 .map(atom -> {
                     // Constants stay out of the key, so that atoms that differ only in them share an index.

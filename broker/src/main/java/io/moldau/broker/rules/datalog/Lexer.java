@@ -3,16 +3,18 @@ package io.moldau.broker.rules.datalog;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Cuts a rule file into tokens. White space separates them, and a comment runs from {@code #} to the end of its line. */
+/**
+ * Cuts a rule file into tokens. White space separates them, and a comment runs from {@code #} to the end of its line.
+ */
 final class Lexer {
     enum TokenType {
         NAME("[a-z]\\w*"),
         VARIABLE("[A-Z]\\w*"),
-        DECIMAL("\\d+\\.\\d+"),
+        REAL("\\d+\\.\\d+"),
         INTEGER("\\d+"),
         /** As in SQL, two quotes stand for one. */
         TEXT("(?:\"[^\"\\p{Cc}]*+\")++"),
-        SYMBOL(":-|!=|<=|>=|[-+*/%(),.:=<>_]"),
+        SYMBOL(":-|\\|\\||!=|<=|>=|[-+*/%(),.:=<>_]"),
         END("\\z");
 
         private final Pattern pattern;

@@ -91,7 +91,7 @@ final class Parser {
             if (aggregator != null) {
                 aggregates.add(new Rule.Aggregate(aggregator, head.size()));
             }
-            head.add(aggregator == null ? sum() : argumentOf(aggregator));
+            head.add(aggregator == null ? term() : argumentOf(aggregator));
         });
         if (aggregates.size() > 1) {
             throw new InvalidRulesException(at, "a rule has at most one aggregate");
@@ -115,7 +115,7 @@ final class Parser {
     private Term argumentOf(Rule.Aggregator aggregator) {
         expect("(");
         Term argument =
-                aggregator == Rule.Aggregator.COUNT ? new Term.Constant(1L, ValueType.INTEGER, token.at()) : sum();
+                aggregator == Rule.Aggregator.COUNT ? new Term.Constant(1L, ValueType.INTEGER, token.at()) : term();
         expect(")");
         return argument;
     }
@@ -135,17 +135,26 @@ final class Parser {
     }
 
     private Constraint constraint() {
-        Term left = sum();
+        Term left = term();
         Position at = token.at();
         if (accept("not")) {
             expect("in");
-            return new Constraint(left, Constraint.Operator.NOT_IN, sum(), at);
+            return new Constraint(left, Constraint.Operator.NOT_IN, term(), at);
         }
         Constraint.Operator operator = acceptOneOf(Constraint.Operator.values());
         if (operator == null) {
             throw expected("one of " + List.of(Constraint.Operator.values()));
         }
-        return new Constraint(left, operator, sum(), at);
+        return new Constraint(left, operator, term(), at);
+    }
+
+    private Term term() {
+        Position at = token.at();
+        List<Term> parts = new ArrayList<>();
+        do {
+            parts.add(sum());
+        } while (accept("||"));
+        return parts.size() == 1 ? parts.get(0) : new Term.Concatenation(parts, at);
     }
 
     private Term sum() {
@@ -169,7 +178,7 @@ final class Parser {
         if (!accept("(")) {
             return variableOrConstant();
         }
-        Term inner = sum();
+        Term inner = term();
         expect(")");
         return inner;
     }
@@ -193,10 +202,10 @@ final class Parser {
             if (value.bitLength() < Long.SIZE) {
                 return new Term.Constant(value.longValue(), ValueType.INTEGER, at);
             }
-        } else if (token.type() == TokenType.DECIMAL) {
-            Double value = ValueType.decimal(Double.parseDouble(sign + advance().text()));
+        } else if (token.type() == TokenType.REAL) {
+            Double value = ValueType.real(Double.parseDouble(sign + advance().text()));
             if (value != null) {
-                return new Term.Constant(value, ValueType.DECIMAL, at);
+                return new Term.Constant(value, ValueType.REAL, at);
             }
         } else {
             throw expected(sign.isEmpty() ? "a variable or a constant" : "a number");

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks the names and the types in one rule, and that it is safe: each variable takes its values from rows or constants. */
+/**
+ * Checks the names and the types in one rule, and that it is safe: each variable takes its values from rows or
+ * constants.
+ */
 final class RuleCheck {
     private final Map<String, Signature> signatures;
 
@@ -80,7 +83,7 @@ final class RuleCheck {
         ValueType left = typeOf(constraint.left());
         boolean fits = switch (constraint.operator()) {
             case EQUAL, NOT_EQUAL -> left == right;
-            case IN, NOT_IN -> left == ValueType.INTEGER && right == ValueType.LIST;
+            case IN, NOT_IN -> left == ValueType.INTEGER && right == ValueType.ARRAY;
             case LESS, AT_MOST, GREATER, AT_LEAST ->
                 (left.isNumber() && right.isNumber()) || (left == ValueType.TEXT && right == ValueType.TEXT);
         };
@@ -109,9 +112,13 @@ final class RuleCheck {
         if (term instanceof Term.Constant constant) {
             return constant.type();
         }
+        if (term instanceof Term.Concatenation concatenation) {
+            concatenation.parts().forEach(this::typeOf);
+            return ValueType.TEXT;
+        }
         if (term instanceof Term.Arithmetic arithmetic) {
             ValueType left = numberTypeOf(arithmetic.left());
-            return left == numberTypeOf(arithmetic.right()) ? left : ValueType.DECIMAL;
+            return left == numberTypeOf(arithmetic.right()) ? left : ValueType.REAL;
         }
         Term.Variable variable = (Term.Variable) term;
         ValueType type = types.get(variable.slot());

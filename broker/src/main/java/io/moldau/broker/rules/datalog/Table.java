@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one relation, both as they were after the last evaluation and as they are in the current one. Each row has
- * a count: of its copies in an input relation, of its derivations in a derived one.
+ * The rows of one relation, both as they were after the last evaluation and as they are in the current one. Each row
+ * has a count: of its copies in an input relation, of its derivations in a derived one.
  */
 final class Table {
     /** The state before or after the changes of the current evaluation. */
@@ -125,7 +125,9 @@ final class Table {
         return entry != null && entry.newCount > 0;
     }
 
-    /** The entries that have the values of {@code key} in these columns. The first search by them builds their index. */
+    /**
+     * The entries that have the values of {@code key} in these columns. The first search by them builds their index.
+     */
     Collection<Entry> find(int[] keyColumns, Tuple key) {
         return keyColumns.length == 0
                 ? entries.values()

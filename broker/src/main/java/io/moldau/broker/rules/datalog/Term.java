@@ -1,5 +1,6 @@
 package io.moldau.broker.rules.datalog;
 
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ sealed interface Term {
         return variables().allMatch(variable -> slots.contains(variable.slot()));
     }
 
-    /** @param slot the number of the variable within its rule */
+    /** A variable; {@code slot} is its number within its rule. */
     record Variable(String name, int slot, Position at) implements Term {
         @Override
         public @Nullable Object evaluate(@Nullable Object[] bindings) {
@@ -48,7 +49,30 @@ sealed interface Term {
         }
     }
 
-    /** @param operator one of {@code + - * / %} */
+    /** Joins the texts of values of any type. */
+    record Concatenation(List<Term> parts, Position at) implements Term {
+        /** A longer text has no value; otherwise a recursion could double one until the heap is full. */
+        private static final int MAX_LENGTH = 300;
+
+        @Override
+        public @Nullable Object evaluate(@Nullable Object[] bindings) {
+            StringBuilder text = new StringBuilder();
+            for (Term part : parts) {
+                Object value = part.evaluate(bindings);
+                if (value == null || text.append(value).length() > MAX_LENGTH) {
+                    return null;
+                }
+            }
+            return text.toString();
+        }
+
+        @Override
+        public Stream<Variable> variables() {
+            return parts.stream().flatMap(Term::variables);
+        }
+    }
+
+    /** An operation on numbers: one of {@code + - * / %}. */
     record Arithmetic(Term left, char operator, Term right, Position at) implements Term {
         @Override
         public @Nullable Object evaluate(@Nullable Object[] bindings) {
@@ -59,7 +83,7 @@ sealed interface Term {
             if (first instanceof Long && second instanceof Long) {
                 return ofIntegers(first.longValue(), second.longValue());
             }
-            return ValueType.decimal(ofDecimals(first.doubleValue(), second.doubleValue()));
+            return ValueType.real(ofReals(first.doubleValue(), second.doubleValue()));
         }
 
         private @Nullable Long ofIntegers(long first, long second) {
@@ -76,7 +100,7 @@ sealed interface Term {
             }
         }
 
-        private double ofDecimals(double first, double second) {
+        private double ofReals(double first, double second) {
             return switch (operator) {
                 case '+' -> first + second;
                 case '-' -> first - second;

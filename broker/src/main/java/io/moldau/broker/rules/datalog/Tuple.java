@@ -35,7 +35,8 @@ public final class Tuple implements Comparable<Tuple> {
         return Collections.unmodifiableList(Arrays.asList(values));
     }
 
-    Tuple project(int[] columns) {
+    /** The row with only these columns, in this order. */
+    public Tuple project(int[] columns) {
         @Nullable Object[] projected = new Object[columns.length];
         for (int i = 0; i < columns.length; i++) {
             projected[i] = values[columns[i]];

@@ -8,16 +8,16 @@ public enum ValueType {
     /** A {@link Long}. */
     INTEGER,
     /** A finite {@link Double} other than negative zero. */
-    DECIMAL,
+    REAL,
     /** A {@link String}. */
     TEXT,
     /** A {@link Boolean}. */
     BOOLEAN,
     /** An immutable list of {@link Integer}s, such as broker ids. */
-    LIST;
+    ARRAY;
 
     boolean isNumber() {
-        return this == INTEGER || this == DECIMAL;
+        return this == INTEGER || this == REAL;
     }
 
     /** Orders two values of one type, or two numbers. Null comes first. */
@@ -34,8 +34,8 @@ public enum ValueType {
         return left.toString().compareTo(right.toString());
     }
 
-    /** The value of type decimal for a number, or null if the number is not finite. */
-    public static @Nullable Double decimal(double number) {
+    /** The value of type real for a number, or null if the number is not finite. */
+    public static @Nullable Double real(double number) {
         // The addition turns negative zero into zero, which Double.equals tells apart.
         return Double.isFinite(number) ? number + 0.0 : null;
     }

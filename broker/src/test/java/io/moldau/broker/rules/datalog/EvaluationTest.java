@@ -40,9 +40,9 @@ class EvaluationTest {
     }
 
     @Test
-    void listsGiveAndTestTheirElements() {
+    void arraysGiveAndTestTheirElements() {
         Evaluation lists = evaluation(
-                ValueType.LIST,
+                ValueType.ARRAY,
                 "relation r(b: integer, n: integer). r(B, count()) :- input(L), B in L, 3 not in L, 1 in L.");
         assertThat(after(lists, 1, List.of(1, 2, 2), List.of(1), List.of(1, 3), List.of(4)))
                 .isEqualTo("[[1, 2], [2, 1]]");
@@ -50,8 +50,8 @@ class EvaluationTest {
     }
 
     @Test
-    void aSumOfDecimalsForgetsALargeValueExactly() {
-        Evaluation sum = evaluation(ValueType.DECIMAL, "relation r(n: decimal). r(sum(V * 2)) :- input(V), V > 0.");
+    void aSumOfRealsForgetsALargeValueExactly() {
+        Evaluation sum = evaluation(ValueType.REAL, "relation r(n: real). r(sum(V * 2)) :- input(V), V > 0.");
         assertThat(after(sum, 1, 1e30, 0.25, -1.0)).isEqualTo("[[2.0E30]]");
         assertThat(after(sum, -1, 1e30)).isEqualTo("[[0.5]]");
     }
@@ -61,6 +61,13 @@ class EvaluationTest {
         Evaluation first = evaluation(
                 ValueType.TEXT, "relation r(t: text, b: boolean). r(min(T), true) :- input(T), T != \"a\"\"\".");
         assertThat(after(first, 1, "c", "a\"", "b")).isEqualTo("[[b, true]]");
+    }
+
+    @Test
+    void concatenationCannotGrowWithoutEnd() {
+        Evaluation doubling = evaluation(
+                ValueType.INTEGER, "relation r(t: text). r(V || \"-\" || V + 1) :- input(V). r(T || T) :- r(T).");
+        assertThat(after(doubling, 1, 1L)).startsWith("[[1-2], [1-21-2], ").endsWith("[" + "1-2".repeat(64) + "]]");
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ProgramTest {
     private static final List<Signature> INPUTS = List.of(new Signature(
-            "logs", List.of("topic", "size", "isr"), List.of(ValueType.TEXT, ValueType.INTEGER, ValueType.LIST)));
+            "logs", List.of("topic", "size", "isr"), List.of(ValueType.TEXT, ValueType.INTEGER, ValueType.ARRAY)));
 
     private static Program compile(String text) {
         return new Program(Map.of("f", "relation r(n: integer). # a comment\n" + text), INPUTS);
@@ -34,7 +34,7 @@ class ProgramTest {
             r(1) :- not logs(size: N).            | f:2:24: N is not bound
             r(N) :- N = M, M = N.                 | f:2:13: M is not bound
             r(T) :- logs(topic: T).               | f:2:3: expected integer, found text
-            r(1 + 0.5).                           | f:2:5: expected integer, found decimal
+            r(1 + 0.5).                           | f:2:5: expected integer, found real
             r(T + 1) :- logs(topic: T).           | f:2:3: expected a number, found text
             r(1) :- logs(T, N, _), T < N.         | f:2:26: '<' does not apply to text and integer
             r(1) :- logs(size: N), 1 in N.        | f:2:26: 'in' does not apply to integer and integer

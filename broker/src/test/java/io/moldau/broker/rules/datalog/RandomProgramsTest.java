@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random programs under random changes: after each change, the incremental evaluation, an evaluation from scratch and H2
- * have the same rows. {@code -Drules.seed=N} begins with the case that a failure names.
+ * Random programs under random changes: after each change, the incremental evaluation, an evaluation from scratch and
+ * H2 have the same rows. {@code -Drules.seed=N} begins with the case that a failure names.
  */
 class RandomProgramsTest {
     private static final Budget UNLIMITED = new Budget(Long.MAX_VALUE, Long.MAX_VALUE, () -> 0, Set.of());

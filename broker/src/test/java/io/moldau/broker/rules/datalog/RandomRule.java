@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 
 /** A random safe rule, written both in Datalog and as a SELECT. Columns are named c0, c1 and so on. */
 final class RandomRule {
-    /** Inputs and recursive relations have values from 0 to below this, so that joins find partners and recursions end. */
+    /**
+     * Inputs and recursive relations have values from 0 to below this, so that joins find partners and recursions end.
+     */
     static final int VALUES = 4;
 
     private record Expression(String datalog, String sql) {}

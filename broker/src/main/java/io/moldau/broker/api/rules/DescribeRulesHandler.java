@@ -1,0 +1,71 @@
+package io.moldau.broker.api.rules;
+
+import io.moldau.broker.acl.Permission;
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
+import io.moldau.broker.rules.RuleReport;
+import io.moldau.broker.rules.Rules;
+import io.moldau.broker.rules.datalog.Declaration;
+import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.DescribeRulesRequest;
+import io.moldau.protocol.message.DescribeRulesResponse;
+import io.moldau.protocol.message.DescribeRulesResponse.DerivedRelation;
+import io.moldau.protocol.message.DescribeRulesResponse.RuleFile;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the rule files, the derived relations and the violations of invariants. Texts and violations may name any
+ * topic or group, so a client without Alter on the cluster gets only names and counts. An API of Moldau's own. */
+public record DescribeRulesHandler(Rules rules) implements ApiHandler<DescribeRulesRequest> {
+    /** For each invariant; a query lists all. */
+    private static final int MAX_VIOLATIONS = 20;
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_RULES;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, DescribeRulesRequest message) {
+        boolean seesAll = request.access().allowsQuietly(Permission.ALTER_CLUSTER);
+        RuleReport report = rules.report();
+        List<RuleFile> files = new ArrayList<>();
+        List<DerivedRelation> relations = new ArrayList<>();
+        rules.ruleSet().ifPresent(inForce -> {
+            inForce.files().forEach((name, text) -> files.add(new RuleFile(name, seesAll ? text : null)));
+            for (Declaration declaration : inForce.program().declarations()) {
+                Derived derived = report.find(declaration.name())
+                        .orElseGet(() -> new Derived(declaration, List.of(), "not evaluated"));
+                relations.add(describe(derived, seesAll));
+            }
+        });
+        request.respond(new DescribeRulesResponse(ErrorCode.NONE.code(), report.gaps(), files, relations));
+    }
+
+    private static DerivedRelation describe(Derived derived, boolean seesAll) {
+        Declaration declaration = derived.declaration();
+        boolean showsRows = seesAll && declaration.purpose() == Declaration.Purpose.INVARIANT;
+        return new DerivedRelation(
+                declaration.name(),
+                declaration.at().file(),
+                declaration.purpose().toString(),
+                declaration.meaning(),
+                derived.failure(),
+                derived.rows().size(),
+                RuleReport.describe(derived, showsRows ? MAX_VIOLATIONS : 0));
+    }
+
+    @Override
+    public ApiMessage failure(DescribeRulesRequest message, ApiException error) {
+        return DescribeRulesResponse.builder().errorCode(error.error().code()).build();
+    }
+}

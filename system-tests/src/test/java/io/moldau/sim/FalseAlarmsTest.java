@@ -1,0 +1,79 @@
+package io.moldau.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.sim.runtime.Traced;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The shipped invariants stay silent under the simulation's faults, with ten times the usual number of samples.
+ * {@code -Drules.seeds=1000} runs more seeds, from {@code -Dsim.from} on.
+ */
+@ExtendWith(QuietLog.class)
+class FalseAlarmsTest {
+    /** The reports of the current run. */
+    private final Set<List<Derived>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final Set<String> alarms = new TreeSet<>();
+    private int samples;
+
+    /** The samples in which a plain comparison of high watermarks and log ends would have raised an alarm. */
+    private int misleadingSamples;
+
+    @Test
+    void oneSeedRaisesNone() {
+        run(3, 1);
+    }
+
+    @Test
+    @Tag("chaos")
+    void manySeedsRaiseNone() {
+        run(Long.getLong("sim.from", 1), Integer.getInteger("rules.seeds", 300));
+        assertThat(misleadingSamples).isPositive();
+    }
+
+    private void run(long from, int seeds) {
+        LongStream.range(from, from + seeds).forEach(seed -> {
+            Simulation simulation = new Simulation(seed).with("moldau.rules.interval.ms", "200");
+            seen.clear();
+            watch(simulation.world());
+            simulation.run();
+        });
+        System.out.printf(
+                "FalseAlarmsTest: %d seeds, %d samples, %d of them misleading, %d alarms%n",
+                seeds, samples, misleadingSamples, alarms.size());
+        assertThat(alarms).isEmpty();
+        assertThat(samples).isGreaterThan(seeds);
+    }
+
+    /** Looks more often than samples can follow each other. */
+    private void watch(World world) {
+        RuledCluster.reports(world)
+                .filter(report -> !report.relations().isEmpty() && seen.add(report.relations()))
+                .forEach(report -> {
+                    samples++;
+                    misleadingSamples += report.find("high_watermark_ahead")
+                                    .orElseThrow()
+                                    .rows()
+                                    .isEmpty()
+                            ? 0
+                            : 1;
+                    // These clients commit a counter, whatever the log holds: their violations are real.
+                    RuledCluster.violations(world).stream()
+                            .filter(violation -> !violation.startsWith("commit_within_log group_id=clerks"))
+                            .forEach(violation -> alarms.add("seed " + world.seed() + ": " + violation));
+                });
+        world.timeline()
+                .after(TimeUnit.MILLISECONDS.toNanos(40), Traced.of("the test reads the reports", () -> watch(world)));
+    }
+}
