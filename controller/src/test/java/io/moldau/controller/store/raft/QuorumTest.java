@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QuorumTest {
     private final QuorumScene scene = new QuorumScene();
@@ -89,6 +91,19 @@ class QuorumTest {
         commit(leader(1), StoreOp.create("/n", StoreOp.NO_DATA));
 
         assertThat(scene.scheduler.clock().monotonicMs() - beganMs).isBetween(300L, 599L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 700, 1_500})
+    void slowDisksDoNotPreventAnElection(int fsyncMs) {
+        scene.start(1, 2, 3, 4);
+        int dead = leader(4);
+        scene.fsyncMs = fsyncMs;
+
+        scene.kill(dead);
+
+        scene.scheduler.advance(5L * fsyncMs);
+        assertThat(scene.quorum(4).view().leaderId()).isNotIn(-1, dead);
     }
 
     @Test

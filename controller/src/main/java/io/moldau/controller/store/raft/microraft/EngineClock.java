@@ -10,23 +10,35 @@ final class EngineClock extends java.time.Clock {
     /** MicroRaft's milliseconds in a real one. */
     static final int SPEED = 2;
 
+    /** A task runs at least with each heartbeat. In a longer gap this member was stalled, and could not hear others. */
+    private static final long MAX_STEP_MS = 750;
+
     private final Clock clock;
-    private long offsetMs;
+    private long readMs;
+    private long elapsedMs;
 
     /** Starts at 0. */
     EngineClock(Clock clock) {
         this.clock = clock;
-        this.offsetMs = -clock.monotonicMs();
+        this.readMs = clock.monotonicMs();
     }
 
     /** Lets real milliseconds pass at once. */
     void skip(long durationMs) {
-        offsetMs += durationMs;
+        elapsedMs += durationMs;
+    }
+
+    /** To be called after each task. */
+    void advance() {
+        long nowMs = clock.monotonicMs();
+        elapsedMs += Math.min(nowMs - readMs, MAX_STEP_MS);
+        readMs = nowMs;
     }
 
     @Override
     public Instant instant() {
-        return Instant.ofEpochMilli((clock.monotonicMs() + offsetMs) * SPEED);
+        advance();
+        return Instant.ofEpochMilli(elapsedMs * SPEED);
     }
 
     @Override

@@ -53,6 +53,7 @@ public final class MicroRaftConsensus implements Consensus {
     private final Member self;
     private final Consensus.Listener listener;
     private final TaskRunner tasks;
+    private final EngineClock clock;
     private final RaftNodeImpl node;
     private final Shortcuts shortcuts;
     private final List<Runnable> reads = new ArrayList<>();
@@ -65,8 +66,8 @@ public final class MicroRaftConsensus implements Consensus {
         this.self = setup.self();
         this.listener = setup.listener();
         BufferedStore store = new BufferedStore(setup.stored());
-        this.tasks = new TaskRunner(context.loop(), store, setup.storage(), this::afterTask);
-        EngineClock clock = new EngineClock(context.clock());
+        this.tasks = new TaskRunner(context.loop(), context.clock(), store, setup.storage(), this::afterTask);
+        this.clock = new EngineClock(context.clock());
         // MicroRaft assumes a heartbeat at time 0.
         clock.skip(LEADER_TIMEOUT_MS);
         this.node = (RaftNodeImpl) RaftNode.newBuilder()
@@ -210,12 +211,16 @@ public final class MicroRaftConsensus implements Consensus {
             onTerminated();
             return;
         }
+        clock.advance();
         Reported before = reported;
         reported = new Reported(
                 node.state().leaderState() != null && node.canQueryLinearizable(),
                 node.state().term(),
                 node.getCommittedMembers().getLogIndex());
         RaftEndpoint leader = node.getLeaderEndpoint();
+        if (leader != null) {
+            tasks.onLeaderKnown();
+        }
         if (reported.membersIndex() != before.membersIndex()
                 && leader != null
                 && !node.state().isKnownMember(leader)) {
