@@ -17,6 +17,7 @@ import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.QuorumConfig;
+import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Quorum;
 import io.moldau.controller.store.raft.QuorumContext;
@@ -28,7 +29,6 @@ import io.moldau.protocol.transport.client.RpcOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +78,7 @@ final class QuorumGraph {
         this.quorum = new Quorum(
                 context(config, ports, new QuorumChannels(dialer, () -> clusterId)), MicroRaftConsensus::new);
         this.handler = new InterBrokerOnly<>(
-                new QuorumSendHandler(quorum, ports.controllerLoop(), config.authorizer(), () -> clusterId),
+                new QuorumSendHandler(quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId),
                 config.network());
         this.provisional = new SocketServer(
                 config.network(),
@@ -156,12 +156,9 @@ final class QuorumGraph {
     /**
      * The store answers, and the log directories belong to its cluster: makes sure that it knows the brokers' users.
      */
-    CompletableFuture<Void> onIdentified(String id, MetadataStore store) {
+    CompletableFuture<Void> onIdentified(String id, MetadataStore store, BrokerLifecycle membership) {
         clusterId = id;
-        return CompletableFuture.allOf(users.names().stream()
-                .map(user ->
-                        StartupSteps.<Map<String, String>>storeRequest(done -> users.storeIfAbsent(user, store, done)))
-                .toArray(CompletableFuture<?>[]::new));
+        return SecurityGraph.read(users.feeds(store), membership);
     }
 
     /** Frees the port for the broker's server. New connections to others use the current certificates from now on. */

@@ -50,7 +50,8 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
                 });
     }
 
-    private static CompletableFuture<Void> read(List<Feed> feeds, BrokerLifecycle membership) {
+    /** Starts feeds; completes when each has succeeded once. */
+    static CompletableFuture<Void> read(List<Feed> feeds, BrokerLifecycle membership) {
         return CompletableFuture.allOf(feeds.stream()
                 .map(feed -> StartupSteps.call(done -> membership.watch(feed, () -> done.accept(true, null))))
                 .toArray(CompletableFuture<?>[]::new));

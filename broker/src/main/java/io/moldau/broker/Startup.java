@@ -93,7 +93,8 @@ final class Startup {
                             identity.claim(id, clusterId);
                             return id;
                         })))
-                .thenCompose(id -> StartupSteps.ifPresent(quorum, graph -> graph.onIdentified(clusterId, ports.store()))
+                .thenCompose(id -> StartupSteps.ifPresent(
+                                quorum, graph -> graph.onIdentified(clusterId, ports.store(), membership))
                         .thenCompose(done -> create(id, clusterId)));
     }
 

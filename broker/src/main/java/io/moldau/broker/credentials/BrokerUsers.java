@@ -2,6 +2,7 @@ package io.moldau.broker.credentials;
 
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.membership.Feed;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
@@ -10,10 +11,10 @@ import io.moldau.protocol.security.ScramCredential;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.ScramMechanism;
 import io.moldau.protocol.security.SecurityPort;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,24 @@ public final class BrokerUsers implements ScramCredentials {
         this.users = mechanism.map(ClientMechanism::configuredUsers).orElse(Map.of());
     }
 
-    public Set<String> names() {
-        return users.keySet();
+    /** Steps for the start of each session, which store the credentials that the store lacks. */
+    public List<Feed> feeds(MetadataStore store) {
+        return users.keySet().stream()
+                .<Feed>map(user -> new Feed() {
+                    @Override
+                    public void start(Consumer<Outcome<Boolean>> done) {
+                        storeIfAbsent(user, store, stored -> done.accept(stored.map(settings -> true)));
+                    }
+
+                    @Override
+                    public void resume() {
+                        // A failed start is repeated anyway.
+                    }
+                })
+                .toList();
     }
 
-    /** Stores the credential of one of the users, unless the store has one; on the store's loop. */
-    public void storeIfAbsent(String user, MetadataStore store, Consumer<Outcome<Map<String, String>>> done) {
+    private void storeIfAbsent(String user, MetadataStore store, Consumer<Outcome<Map<String, String>>> done) {
         new ConfigWriter(store)
                 .change(
                         ConfigEntity.user(user),

@@ -4,7 +4,6 @@ import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.BrokerShutdown;
 import io.moldau.controller.policy.Decision;
@@ -28,7 +27,6 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -257,16 +255,7 @@ public final class Controller {
         submit(
                 ControllerEvent.LIST_PARTITION_REASSIGNMENT,
                 "list reassignments",
-                image -> {
-                    Map<TopicPartition, Assignment> running = new LinkedHashMap<>();
-                    for (TopicPartition key : partitions.orElseGet(image::allPartitions)) {
-                        PartitionImage partition = Reassignment.find(image, key);
-                        if (partition != null && !partition.assignment().isSettled()) {
-                            running.put(key, partition.assignment());
-                        }
-                    }
-                    return Decision.none(running);
-                },
+                image -> Reassignment.list(image, partitions.orElseGet(image::allPartitions)),
                 callback);
     }
 

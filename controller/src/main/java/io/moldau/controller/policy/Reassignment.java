@@ -55,6 +55,18 @@ public final class Reassignment {
         return reassignment.decide(results);
     }
 
+    /** The assignments of those of the partitions that are being reassigned. */
+    public static Decision<Map<TopicPartition, Assignment>> list(ClusterImage image, List<TopicPartition> partitions) {
+        Map<TopicPartition, Assignment> running = new LinkedHashMap<>();
+        for (TopicPartition key : partitions) {
+            PartitionImage partition = find(image, key);
+            if (partition != null && !partition.assignment().isSettled()) {
+                running.put(key, partition.assignment());
+            }
+        }
+        return Decision.none(running);
+    }
+
     /** Completes the reassignments whose target replicas are all in sync. */
     public static Decision<Boolean> complete(ClusterImage image, Collection<TopicPartition> running) {
         Reassignment reassignment = new Reassignment(image);

@@ -3,7 +3,6 @@ package io.moldau.broker.api.control;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.config.AuthorizerConfig;
-import io.moldau.controller.store.raft.Quorum;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -11,6 +10,7 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.QuorumSendRequest;
 import io.moldau.protocol.message.QuorumSendResponse;
 import io.moldau.protocol.runtime.Loop;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,17 +19,20 @@ import org.jspecify.annotations.Nullable;
  * one: the quorum has to run before the ACLs are known, and its messages can change them.
  */
 public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
-    private final Quorum quorum;
+    private final Function<byte[], ErrorCode> quorum;
     private final Loop loop;
     private final AuthorizerConfig authorizer;
     private final Supplier<@Nullable String> clusterId;
 
     /**
-     * @param loop the store's loop
+     * @param quorum receives the messages, on {@code loop}
      * @param clusterId null while it is unknown; any thread
      */
     public QuorumSendHandler(
-            Quorum quorum, Loop loop, AuthorizerConfig authorizer, Supplier<@Nullable String> clusterId) {
+            Function<byte[], ErrorCode> quorum,
+            Loop loop,
+            AuthorizerConfig authorizer,
+            Supplier<@Nullable String> clusterId) {
         this.quorum = quorum;
         this.loop = loop;
         this.authorizer = authorizer;
@@ -71,7 +74,7 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
         }
         request.on(loop)
                 .execute(() -> request.respond(
-                        new QuorumSendResponse(quorum.receive(message.message()).code())));
+                        new QuorumSendResponse(quorum.apply(message.message()).code())));
     }
 
     @Override

@@ -1,0 +1,48 @@
+package io.moldau.broker.api.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.api.ServedHandlers;
+import io.moldau.config.AuthorizerConfig;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.QuorumSendRequest;
+import io.moldau.protocol.message.QuorumSendResponse;
+import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.security.Identity;
+import io.moldau.protocol.security.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QuorumSendHandlerTest {
+    @ParameterizedTest
+    @CsvSource({
+        "User:broker, ours, NONE",
+        "User:broker, , NONE",
+        "User:broker, theirs, INCONSISTENT_CLUSTER_ID",
+        "User:alice, ours, CLUSTER_AUTHORIZATION_FAILED"
+    })
+    void onlySuperUsersOfThisClusterReachTheQuorum(String principal, @Nullable String clusterId, ErrorCode expected) {
+        ManualScheduler scheduler = new ManualScheduler();
+        List<byte[]> received = new ArrayList<>();
+        QuorumSendHandler handler = new QuorumSendHandler(
+                message -> {
+                    received.add(message);
+                    return ErrorCode.NONE;
+                },
+                scheduler.loop("store"),
+                new AuthorizerConfig(true, Set.of("User:broker"), true),
+                () -> "ours");
+        ServedHandlers served = new ServedHandlers(scheduler, Identity.of(Principal.parse(principal)), handler);
+
+        QuorumSendResponse response = served.ask(
+                        new QuorumSendRequest(clusterId, new byte[1]), 0, QuorumSendResponse.class)
+                .response();
+
+        assertThat(response.errorCode()).isEqualTo(expected.code());
+        assertThat(received).hasSize(expected == ErrorCode.NONE ? 1 : 0);
+    }
+}
