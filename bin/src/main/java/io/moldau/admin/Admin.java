@@ -74,6 +74,9 @@ public interface Admin extends AutoCloseable {
     /** The cluster's relations; usable until this client is closed. */
     QueryAdmin queries();
 
+    /** Audits and repairs of replicas. */
+    AuditAdmin audits();
+
     /** Connections to single brokers; usable until this client is closed. */
     ProbeAdmin probes();
 

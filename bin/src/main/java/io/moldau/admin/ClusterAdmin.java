@@ -239,6 +239,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public AuditAdmin audits() {
+        return new ClusterAudits(router);
+    }
+
+    @Override
     public LogAdmin logs() {
         return new ClusterLogs(router);
     }

@@ -44,6 +44,7 @@ import io.moldau.cli.kafka.KafkaTopics;
 import io.moldau.cli.kafka.KafkaTransactions;
 import io.moldau.cli.kafka.KafkaVerifiableConsumer;
 import io.moldau.cli.kafka.KafkaVerifiableProducer;
+import io.moldau.cli.log.LogAudit;
 import io.moldau.cli.log.LogDump;
 import io.moldau.cli.log.LogVerify;
 import io.moldau.cli.perf.PerfConsume;
@@ -187,6 +188,10 @@ final class Commands {
                         c -> new CoordinatorLog(c, admins, ConsumerReader::open))
                 .add("log dump", "Print what is in the files of a log, without a broker", LogDump::new)
                 .add("log verify", "Find damage in log directories, without a broker", LogVerify::new)
+                .add(
+                        "log audit",
+                        "Compare the replicas of partitions, and repair damaged segments",
+                        c -> new LogAudit(c, admins, Pause::real))
                 .add(
                         "cluster status",
                         "Show the brokers and the health of the partitions",

@@ -2,6 +2,7 @@ package io.moldau.cli;
 
 import io.moldau.admin.AclAdmin;
 import io.moldau.admin.Admin;
+import io.moldau.admin.AuditAdmin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigAdmin;
@@ -51,6 +52,7 @@ public final class FakeAdmin implements Admin {
     public final FakeMetadataStore store = new FakeMetadataStore();
     public final FakeLogs logs = new FakeLogs();
     public final FakeRules rules = new FakeRules();
+    public final FakeAudits audits = new FakeAudits();
     public final List<CoordinatorDescription> coordinators = new ArrayList<>();
     public final Map<Integer, Probe> probes = new TreeMap<>();
     public boolean closed;
@@ -165,6 +167,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public CoordinatorAdmin coordinators() {
         return () -> CompletableFuture.completedFuture(PartialResult.complete(coordinators));
+    }
+
+    @Override
+    public AuditAdmin audits() {
+        return audits;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
+import io.moldau.broker.audit.AuditPorts;
+import io.moldau.broker.audit.Auditor;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
@@ -67,6 +69,7 @@ public final class Broker {
     private final Jobs jobs;
     private final Coordinators<GroupShard> groups;
     private final TransactionGraph transactions;
+    private final Auditor auditor;
     private final Partitions partitions;
     private final LogStore logs;
     private final LogDirNotifier logDirNotifier;
@@ -118,12 +121,25 @@ public final class Broker {
         Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
         this.relations = new RelationGraph(id, config, ports, dialer, metadata, configs.broker());
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
+        this.auditor = new Auditor(
+                config.storage().audit(),
+                new AuditPorts(
+                        id,
+                        this::partitions,
+                        metadata::image,
+                        replication::address,
+                        dialer,
+                        ports.random(),
+                        jobs,
+                        ports.jobThreads()));
         this.partitions = new Partitions(
                 id,
                 ports.partitionLoops(),
                 ports.clock(),
                 replication.replication(),
-                loop -> groups.observer(loop).and(transactions.coordinators().observer(loop)),
+                loop -> auditor.observer()
+                        .and(groups.observer(loop))
+                        .and(transactions.coordinators().observer(loop)),
                 partition -> metadata.image().mayHave(partition));
         Distribution flushes = new Distribution();
         this.logs = new LogStore(
@@ -166,6 +182,7 @@ public final class Broker {
                 security,
                 quotas,
                 sessions,
+                auditor,
                 groups,
                 transactions,
                 relations,
@@ -192,6 +209,7 @@ public final class Broker {
                 sessions,
                 storeMetrics,
                 flushes,
+                auditor,
                 () -> stopping);
         this.monitoring = Monitoring.of(id, clusterId, config, ports, parts);
         quorum.ifPresent(graph -> monitoring.metrics().addQuorum(graph.quorum()::view, ports.clock()));

@@ -1,6 +1,9 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.audit.DescribeAuditHandler;
+import io.moldau.broker.api.audit.ReadReplicaHandler;
+import io.moldau.broker.api.audit.StartAuditHandler;
 import io.moldau.broker.api.cluster.AlterConfigsHandler;
 import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.AlterQuorumHandler;
@@ -24,6 +27,7 @@ import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.ControllerForwarding;
+import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.api.group.DeleteGroupsHandler;
@@ -57,6 +61,7 @@ import io.moldau.broker.api.security.DescribeAclsHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
+import io.moldau.broker.audit.Auditor;
 import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.credentials.ScramUsers;
@@ -87,6 +92,7 @@ record Handlers(
         SecurityGraph security,
         ReplicationQuotas quotas,
         FetchSessionCache sessions,
+        Auditor auditor,
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
         RelationGraph relations,
@@ -119,6 +125,9 @@ record Handlers(
                 new ListOffsetsHandler(partitions),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions),
+                new StartAuditHandler(auditor),
+                new DescribeAuditHandler(auditor),
+                new InterBrokerOnly<>(new ReadReplicaHandler(partitions, ports.jobThreads()), config.network()),
                 new WriteTxnMarkersHandler(
                         partitions, groups, config.coordinator().appendTimeoutMs()),
                 new DescribeProducersHandler(partitions),

@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.fetch.FetchSessionCache;
+import io.moldau.broker.audit.Auditor;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupMetric;
 import io.moldau.broker.group.GroupShard;
@@ -41,6 +42,7 @@ public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
             FetchSessionCache sessions,
             StoreMetrics store,
             Distribution flushes,
+            Auditor auditor,
             BooleanSupplier stopping) {}
 
     static Monitoring of(int brokerId, String clusterId, BrokerConfig config, BrokerPorts ports, Parts parts) {
@@ -69,6 +71,8 @@ public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
                 parts.control().channelMetrics(),
                 parts.store(),
                 parts.flushes(),
+                parts.auditor().metrics(),
+                parts.auditor()::damagedReplicas,
                 parts.groupMetrics(),
                 parts.logs()::cleaner,
                 parts.transactions().verifier(),

@@ -18,7 +18,8 @@ public record StorageConfig(
         long highWatermarkIntervalMs,
         long producerIdExpirationMs,
         long producerIdCheckIntervalMs,
-        CleanerConfig cleaner) {
+        CleanerConfig cleaner,
+        AuditConfig audit) {
 
     static StorageConfig of(Settings settings, ConfigValidation validation) {
         List<String> directories = settings.getList("log.dirs");
@@ -35,6 +36,7 @@ public record StorageConfig(
                 settings.getLong("replica.high.watermark.checkpoint.interval.ms"),
                 settings.getLong("producer.id.expiration.ms"),
                 settings.getLong("producer.id.expiration.check.interval.ms"),
-                CleanerConfig.of(settings));
+                CleanerConfig.of(settings),
+                AuditConfig.of(settings));
     }
 }

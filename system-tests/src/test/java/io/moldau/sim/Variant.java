@@ -53,6 +53,9 @@ record Variant(
     /** Longer than brokers remember a silent producer, and shorter than they keep records. */
     private static final long OLD_MS = 2 * 86_400_000L;
 
+    /** In one of so many runs the brokers audit their logs all the time. */
+    private static final int AUDITED_EVERY = 7;
+
     private static final int USUAL_BYTES = 400;
     private static final int LARGEST_BYTES = 6_000;
 
@@ -83,6 +86,9 @@ record Variant(
         boolean cleaned = seed % 2 != 0;
         if (cleaned) {
             brokers.putAll(BUSY_CLEANER);
+        }
+        if (seed % AUDITED_EVERY == 0) {
+            brokers.put("moldau.audit.interval.ms", "2000");
         }
         boolean small = chance.nextInt(4) == 0;
         if (small) {

@@ -78,6 +78,9 @@ public final class ApiPermissions {
             case DESCRIBE_RETENTION -> inHandler(DESCRIBE_TOPIC);
             case LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH -> inHandler(CLUSTER_ACTION, DESCRIBE_TOPIC);
             case DELETE_RECORDS -> inHandler(DELETE_TOPIC);
+            case START_AUDIT -> requires(ALTER_CLUSTER);
+            case DESCRIBE_AUDIT -> requires(DESCRIBE_CLUSTER);
+            case READ_REPLICA -> requires(CLUSTER_ACTION);
             case DESCRIBE_PRODUCERS -> inHandler(READ_TOPIC);
 
             // Topics and settings

@@ -22,6 +22,7 @@ final class BrokerRequests {
                     STOP_REPLICA,
                     CONTROLLED_SHUTDOWN,
                     ALTER_PARTITION,
+                    READ_REPLICA,
                     ALLOCATE_PRODUCER_IDS,
                     DESCRIBE_LOG_ENDS,
                     QUORUM_SEND,

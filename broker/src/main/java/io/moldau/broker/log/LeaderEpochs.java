@@ -1,8 +1,12 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
+import io.moldau.protocol.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The leader epochs of a log and the offset where each begins: followers and consumers find their truncation point with
@@ -105,6 +109,24 @@ public final class LeaderEpochs {
         boolean had = !entries.isEmpty();
         entries.clear();
         return had;
+    }
+
+    /**
+     * A test, for any thread, of whether a batch has another epoch than is recorded now for its offsets.
+     *
+     * @param compacted whether an epoch may begin before its entry: a follower records the first batch that it receives
+     */
+    public Predicate<RecordBatch> contradiction(boolean compacted) {
+        var starts = new TreeMap<Long, Integer>();
+        entries.forEach(entry -> starts.put(entry.startOffset(), entry.epoch()));
+        return batch -> {
+            Map.Entry<Long, Integer> recorded = starts.floorEntry(batch.lastOffset());
+            Map.Entry<Long, Integer> next = compacted ? starts.higherEntry(batch.lastOffset()) : null;
+            int epoch = batch.partitionLeaderEpoch();
+            return recorded != null
+                    && epoch != NO_EPOCH
+                    && (epoch < recorded.getValue() || epoch > (next == null ? recorded : next).getValue());
+        };
     }
 
     /** All epochs, oldest first; a copy. */

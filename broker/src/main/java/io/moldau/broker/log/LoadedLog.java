@@ -17,6 +17,7 @@ record LoadedLog(
         LeaderEpochs epochs,
         boolean epochsChanged,
         ProducerLog producers,
+        Quarantine quarantine,
         long logStartOffset,
         long highWatermark,
         long recoveryPoint,

@@ -50,6 +50,7 @@ public final class Log {
         this.appender = new LogAppender(context, state, cursor);
         this.reader = new LogReader(context, state, cursor);
         appender.chooseJitter(config.segments());
+        compaction().configure(config.compaction());
     }
 
     public TopicPartition partition() {
@@ -156,6 +157,10 @@ public final class Log {
         return state.segments().active().lastAppendMs();
     }
 
+    public LogIntegrity integrity() {
+        return state.integrity();
+    }
+
     public LogCompaction compaction() {
         return state.compaction();
     }
@@ -215,7 +220,7 @@ public final class Log {
      * @param wholeFirstBatch whether to return the first batch even if it is larger than {@code maxBytes} (KIP-74)
      * @return the caller closes it; empty if there is nothing between the two offsets, or only a first batch that is
      *     too large ({@link LogSlice#isWithheld})
-     * @throws ApiException OFFSET_OUT_OF_RANGE, or CORRUPT_MESSAGE if a batch on the way is damaged
+     * @throws ApiException OFFSET_OUT_OF_RANGE, or the {@link Quarantine}'s error for damage on the way
      */
     public LogSlice read(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
         return reader.read(offset, maxBytes, upperOffset, wholeFirstBatch);
@@ -225,7 +230,7 @@ public final class Log {
      * The aborted transactions that have records in a slice, and possibly some that begin shortly after it.
      *
      * @param fromOffset the offset that the reader requested; transactions that ended before it are left out
-     * @throws ApiException CORRUPT_MESSAGE if an index of aborted transactions is damaged
+     * @throws ApiException the {@link Quarantine}'s error if an index of aborted transactions is damaged
      */
     public List<AbortedTransaction> abortedTransactions(long fromOffset, LogSlice slice) {
         return reader.aborted(fromOffset, slice);

@@ -16,7 +16,9 @@ import io.moldau.config.TopicConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +38,12 @@ public final class LogCompaction {
     private final BatchCursor cursor;
     private @Nullable LogCleaning currentCleaning;
     private boolean stopped;
+    private boolean enabled;
 
-    /** Describes the corruption that the cleaner found, if any: the log is not cleaned until the broker restarts. */
+    /** Completes when the last cleaning or repair that was begun has ended: their drafts have the same names. */
+    private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
+
+    /** Describes the corruption that the cleaner found, if any: the log is not cleaned until a repair or a restart. */
     private @Nullable String damage;
 
     LogCompaction(LogContext context, LogState state, BatchCursor cursor) {
@@ -47,13 +53,13 @@ public final class LogCompaction {
         truncatedTo(state.end());
     }
 
-    /** Whether damage keeps the log from being cleaned until the broker restarts. */
+    /** Whether damage keeps the log from being cleaned until a repair or a restart. */
     public boolean isDamaged() {
         return damage != null;
     }
 
     /** The offset where the dirty part begins. */
-    long firstDirtyOffset() {
+    public long firstDirtyOffset() {
         return Math.max(state.start(), checkpoint().get(context.partition(), 0));
     }
 
@@ -66,7 +72,8 @@ public final class LogCompaction {
         context.loop().assertOnLoop();
         if (!rules.enabled()
                 || stopped
-                || currentCleaning != null
+                || !idle.isDone()
+                || state.integrity().quarantine().toAudit() != null
                 || damage != null
                 || state.segments().size() < 2) {
             return null;
@@ -82,7 +89,7 @@ public final class LogCompaction {
             target.damaged(String.valueOf(e.getMessage()));
             return null;
         } catch (IOException e) {
-            context.dir().fail("looking for what to clean of " + context.partition(), e);
+            state.integrity().onFailure("cleaning", e);
             return null;
         } finally {
             cursor.stop();
@@ -101,7 +108,12 @@ public final class LogCompaction {
             done.accept(CleaningResult.NONE);
             return;
         }
-        currentCleaning = new LogCleaning(context, target, state.segments(), config, limits, range, nowMs, done);
+        var ended = new CompletableFuture<Void>();
+        idle = ended;
+        currentCleaning = new LogCleaning(context, target, state.segments(), config, limits, range, nowMs, result -> {
+            ended.complete(null);
+            done.accept(result);
+        });
         currentCleaning.start();
     }
 
@@ -115,7 +127,9 @@ public final class LogCompaction {
         @Override
         public void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits)
                 throws IOException {
-            state.replace(oldSegments, draft, limits);
+            long endOffset = oldSegments.get(oldSegments.size() - 1).endOffset();
+            state.integrity().replace(oldSegments, List.of(draft), endOffset, limits);
+            state.producers().mergedBetween(draft.baseOffset(), endOffset);
         }
 
         @Override
@@ -126,7 +140,8 @@ public final class LogCompaction {
         @Override
         public void damaged(String reason) {
             damage = reason;
-            LOG.error("{} is not cleaned until a restart, and keeps all its records: {}", context.partition(), reason);
+            state.integrity().suspectSealed();
+            LOG.error("{} is not cleaned until a repair, and keeps all its records: {}", context.partition(), reason);
         }
 
         @Override
@@ -155,9 +170,37 @@ public final class LogCompaction {
 
     /** Applies a configuration change: aborts the cleaning if the topic is no longer compacted. */
     void configure(TopicConfig.Compaction rules) {
+        enabled = rules.enabled();
         if (!rules.enabled() && currentCleaning != null) {
             currentCleaning.abort();
         }
+    }
+
+    /** Whether compaction may have removed batches; the topic's policy may have changed since. */
+    public boolean mayHaveGaps() {
+        return enabled || checkpoint().get(context.partition(), 0) > 0;
+    }
+
+    /** Aborts the running cleaning, and runs a repair while no cleaning and no other repair runs. */
+    public <T> CompletableFuture<T> pause(Supplier<CompletableFuture<T>> repair) {
+        CompletableFuture<T> repaired = idle.thenCompose(ended -> repair.get());
+        idle = repaired.handle((result, error) -> null);
+        if (currentCleaning != null) {
+            currentCleaning.abort();
+        }
+        return repaired;
+    }
+
+    /** Makes the log dirty again, before it gets records from a replica that may have cleaned less. */
+    public void markDirty() {
+        // The first record supersedes no other, and a checkpoint above 0 still shows that the log may have gaps.
+        if (firstDirtyOffset() > state.start()) {
+            checkpoint().set(context.partition(), state.start() + 1);
+        }
+    }
+
+    void repaired() {
+        damage = null;
     }
 
     /** Aborts the running cleaning and starts no other. */

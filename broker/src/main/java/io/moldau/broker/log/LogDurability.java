@@ -81,6 +81,10 @@ final class LogDurability {
         return recoveryPoint;
     }
 
+    int truncations() {
+        return truncations;
+    }
+
     void onFlushed(Runnable listener) {
         onFlushed = listener;
     }

@@ -12,8 +12,8 @@ import io.moldau.broker.log.producer.SnapshotFiles;
 import io.moldau.broker.log.recovery.CorruptTail;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.recovery.StaleFiles;
-import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.log.segment.SegmentList;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * from the recovery point on and truncates the log at the first damage. Damaged files beside the segments are rebuilt
  * or dropped, with a warning: they never keep a log from opening.
  *
- * <p>Segments below the recovery point, or closed cleanly, are not read again. A reader finds the damage there: a
- * broken header answers CORRUPT_MESSAGE, broken records fail the reader's checksum. Nothing is truncated, as later
+ * <p>Segments below the recovery point, or closed cleanly, are not read again. A reader or an audit finds the damage
+ * there, and the audit repairs it. Nothing is truncated, as later
  * batches may be whole.
  *
  * <p>Blocks. For one thread at a time, which reuses its buffers from log to log.
@@ -67,8 +67,10 @@ public final class LogLoader {
         String directory = context.directory();
         boolean clean = lastRun == LastShutdown.CLEAN;
         long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
-        Set<String> files = new StaleFiles(disk, directory, recovery.cursor()).clear();
-        List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
+        var stale = new StaleFiles(disk, directory, recovery.cursor());
+        Set<String> files = stale.clear(trustedOffsets(context, lastRun));
+        var quarantine = new Quarantine(context, files);
+        List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? StoredEpochs.read(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
         if (context.dir().lacksTransactions()) {
@@ -87,7 +89,7 @@ public final class LogLoader {
                 // The crash may have undone a truncation, so the later epochs may not match the batches.
                 epochs.truncateFromEnd(recoveryPoint);
             }
-            check(context, config, segments, epochs, lastRun);
+            check(context, config, segments, epochs, quarantine, lastRun);
         }
         long startOffset = startOffset(context, config, segments);
         if (segments.active().endOffset() < knownEnd(context, clean)) {
@@ -97,11 +99,12 @@ public final class LogLoader {
             LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
             epochs.clear();
         }
-        restoreOldestEpochs(context, segments, epochs, startOffset);
+        StoredEpochs.restoreOldest(recovery.cursor(), context, segments, epochs, startOffset);
 
         long endOffset = segments.active().endOffset();
         epochs.truncateFromEnd(endOffset);
         epochs.truncateFromStart(startOffset);
+        quarantine.loaded(stale.missing(), new OffsetRange(startOffset, endOffset));
         segments.active().unseal();
 
         var producers = new ProducerLog(
@@ -121,6 +124,7 @@ public final class LogLoader {
                 epochs,
                 epochsChanged,
                 producers,
+                quarantine,
                 startOffset,
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
@@ -135,6 +139,14 @@ public final class LogLoader {
         if (context.dir().cleanerOffsets().get(context.partition(), 0) > 0) {
             context.dir().cleanerOffsets().set(context.partition(), 0);
         }
+    }
+
+    /** The offsets that neither retention nor a crash can have removed. */
+    private static OffsetRange trustedOffsets(LogContext context, LastShutdown lastRun) {
+        OffsetRange kept = OffsetRange.ALL.from(context.dir().logStartOffsets().get(context.partition(), 0));
+        return lastRun == LastShutdown.CRASHED
+                ? kept.below(context.dir().recoveryPoints().get(context.partition(), 0))
+                : kept;
     }
 
     private static List<Segment> loadSegments(LogContext context, TopicConfig config, Set<String> files)
@@ -163,7 +175,12 @@ public final class LogLoader {
 
     /** Recovers the segments that reach beyond the recovery point, and checks the indexes of the others. */
     private void check(
-            LogContext context, TopicConfig config, SegmentList segments, LeaderEpochs epochs, LastShutdown lastRun)
+            LogContext context,
+            TopicConfig config,
+            SegmentList segments,
+            LeaderEpochs epochs,
+            Quarantine quarantine,
+            LastShutdown lastRun)
             throws IOException {
         boolean clean = lastRun == LastShutdown.CLEAN;
         long cleanedOffset = context.dir().cleanerOffsets().get(context.partition(), 0);
@@ -207,6 +224,8 @@ public final class LogLoader {
                     segment.seal();
                 }
             } else if (next != null && !segment.indexesPlausible()) {
+                // The segment may be the damaged one: shorter than its index.
+                quarantine.suspect(new OffsetRange(segment.baseOffset(), next.baseOffset()));
                 rebuildIndexes(segment);
             }
         }
@@ -292,46 +311,6 @@ public final class LogLoader {
                 config.segments().maxIndexBytes(),
                 context.clock().wallMs()));
         return checkpoint;
-    }
-
-    /** The epochs in the file, or null if the file is damaged. */
-    private static @Nullable List<EpochStart> readEpochs(LogContext context) throws IOException {
-        try {
-            return LeaderEpochFile.read(context.disk(), context.directory());
-        } catch (MalformedFileException e) {
-            LOG.warn("The leader epochs of {} are damaged: {}", context.partition(), e.getMessage());
-            return null;
-        }
-    }
-
-    /**
-     * Reads the epochs of the batches before the first known epoch. The file of epochs follows a raised log start
-     * offset sooner than its checkpoint does, so a restart can bring back records that the file no longer covers.
-     */
-    private void restoreOldestEpochs(LogContext context, SegmentList segments, LeaderEpochs epochs, long startOffset)
-            throws IOException {
-        List<EpochStart> known = epochs.entries();
-        long knownFrom =
-                known.isEmpty() ? segments.active().endOffset() : known.get(0).startOffset();
-        if (knownFrom <= startOffset) {
-            return;
-        }
-
-        epochs.clear();
-        BatchCursor cursor = recovery.cursor();
-        try {
-            for (Segment segment : segments.all().subList(0, segments.floor(knownFrom - 1) + 1)) {
-                segment.start(cursor, 0, segment.sizeInBytes());
-                while (cursor.next() && cursor.batch().baseOffset() < knownFrom) {
-                    epochs.assign(
-                            cursor.batch().partitionLeaderEpoch(),
-                            cursor.batch().baseOffset());
-                }
-            }
-        } catch (CorruptSegmentException e) {
-            LOG.warn("Some leader epochs of {} stay unknown: {}", context.partition(), e.getMessage());
-        }
-        known.forEach(entry -> epochs.assign(entry.epoch(), entry.startOffset()));
     }
 
     private static @Nullable Uuid readTopicId(LogContext context) throws IOException {

@@ -2,14 +2,17 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.AbortedTransaction;
+import io.moldau.broker.log.segment.BatchChecksum;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds batches and records in a log's segments. A damaged batch results in CORRUPT_MESSAGE; an I/O error takes
+ * Finds batches and records in a log's segments. A reader neither gets nor passes offsets in the {@link Quarantine}.
+ * Other damage that it meets requests an audit; an I/O error takes
  * the directory offline. Owned by the log.
  */
 final class LogReader {
@@ -28,6 +32,7 @@ final class LogReader {
     private final LogState state;
     private final SegmentList segments;
     private final BatchCursor cursor;
+    private final Quarantine quarantine;
 
     /** The damage logged last: a consumer that cannot pass it sends the same fetch again and again. */
     private @Nullable String lastLoggedError;
@@ -37,6 +42,7 @@ final class LogReader {
         this.state = state;
         this.segments = state.segments();
         this.cursor = cursor;
+        this.quarantine = state.integrity().quarantine();
     }
 
     private interface Search<T> {
@@ -59,27 +65,98 @@ final class LogReader {
         }
         try {
             return slice(offset, maxBytes, upperOffset, wholeFirstBatch);
-        } catch (CorruptSegmentException e) {
-            throw corrupt(e);
-        } catch (IOException e) {
-            throw context.dir().fail("reading " + context.partition(), e);
         } finally {
             cursor.stop();
         }
     }
 
-    private LogSlice slice(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) throws IOException {
+    private LogSlice slice(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
+        OffsetRange damaged = quarantine.firstDamaged(offset, upperOffset);
+        long limit = damaged == null ? upperOffset : damaged.start();
         for (int i = segments.floor(offset); i < segments.size(); i++) {
             Segment segment = segments.get(i);
-            if (segment.baseOffset() >= upperOffset) {
+            long from = Math.max(offset, segment.baseOffset());
+            if (from >= limit) {
                 break;
             }
-            LogSlice slice = segment.read(cursor, offset, maxBytes, upperOffset, wholeFirstBatch);
-            if (slice != null) {
-                return slice;
+            try {
+                LogSlice slice = damaged == null && state.integrity().readChecksum() == null
+                        ? segment.read(cursor, offset, maxBytes, limit, wholeFirstBatch)
+                        : readUndamaged(
+                                segment,
+                                offset,
+                                maxBytes,
+                                damaged == null ? segment.endPositionBelow(cursor, limit) : endBefore(segment, damaged),
+                                wholeFirstBatch);
+                if (slice != null) {
+                    if (damaged != null && slice.isEmpty() && !slice.isWithheld()) {
+                        break;
+                    }
+                    return requireWhole(segment, slice);
+                }
+                requireLegalGap(segment, new OffsetRange(from, segment.endOffset()));
+            } catch (CorruptSegmentException | IOException e) {
+                throw failure(e, OffsetRange.of(from));
             }
         }
+        if (damaged != null) {
+            throw refusal(damaged);
+        }
         return LogSlice.empty(offset);
+    }
+
+    /** Like {@link Segment#read}, but up to a position, and verified if reads are. */
+    private @Nullable LogSlice readUndamaged(
+            Segment segment, long offset, int maxBytes, int end, boolean wholeFirstBatch) throws IOException {
+        if (!segment.seek(cursor, offset)) {
+            return null;
+        }
+        return cursor.position() < end
+                ? segment.slice(cursor, maxBytes, verifiedEnd(segment, maxBytes, end), wholeFirstBatch)
+                : LogSlice.empty(offset);
+    }
+
+    /** The end of the batches before damage, whose own header may be unreadable. */
+    private int endBefore(Segment segment, OffsetRange damaged) throws IOException {
+        if (damaged.start() >= segment.endOffset() || !segment.seek(cursor, damaged.start() - 1)) {
+            return segment.sizeInBytes();
+        }
+        return (int) (cursor.batch().nextOffset() <= damaged.start() ? cursor.nextPosition() : cursor.position());
+    }
+
+    /** If reads are verified, the end of the valid batches from the cursor's on; the cursor returns to that batch. */
+    private int verifiedEnd(Segment segment, int maxBytes, int end) throws IOException {
+        BatchChecksum checksum = state.integrity().readChecksum();
+        return checksum == null
+                ? end
+                : ReadVerification.validEnd(
+                        segment,
+                        cursor,
+                        checksum,
+                        maxBytes,
+                        end,
+                        state.compaction().mayHaveGaps());
+    }
+
+    /** {@code sendfile} would break the connection at the end of a short file, and no read would ever get that far. */
+    private LogSlice requireWhole(Segment segment, LogSlice slice) throws IOException {
+        try {
+            if (segment != segments.active() && slice.isCutOff()) {
+                throw new EOFException(segment.logPath() + " has become shorter");
+            }
+            return slice;
+        } catch (IOException e) {
+            slice.close();
+            throw e;
+        }
+    }
+
+    /** A short segment, or the absence of the next one, looks like a gap that compaction has left. */
+    private void requireLegalGap(Segment segment, OffsetRange gap) {
+        boolean compacted = state.compaction().mayHaveGaps() && !quarantine.isSuspected(gap);
+        if (!compacted && !quarantine.isAcceptedGap(gap)) {
+            throw new CorruptSegmentException(segment.logPath(), segment.sizeInBytes(), gap + " are missing");
+        }
     }
 
     /** The aborted transactions that have records in a slice, without those that ended before {@code fromOffset}. */
@@ -88,37 +165,51 @@ final class LogReader {
         if (slice.isEmpty()) {
             return List.of();
         }
+        for (OffsetRange damaged : quarantine.damaged()) {
+            // The index of a missing segment is missing as well, and may have listed a transaction of this slice.
+            if (damaged.end() > fromOffset
+                    && segments.get(segments.floor(damaged.end())).baseOffset() == damaged.end()) {
+                throw refusal(damaged);
+            }
+        }
         try {
             Segment segment = segments.get(Math.max(0, segments.floor(slice.baseOffset())));
             return segments.abortedTransactions(
                     fromOffset, segment.offsetBoundAt(slice.position() + slice.sizeInBytes()));
-        } catch (CorruptSegmentException e) {
-            throw corrupt(e);
-        } catch (IOException e) {
-            throw context.dir().fail("reading " + context.partition(), e);
+        } catch (CorruptSegmentException | IOException e) {
+            throw failure(e, sealedFrom(fromOffset));
         }
     }
 
     /** The first record whose timestamp is at least {@code timestamp}. */
     @Nullable
     TimestampedOffset first(long timestamp) {
-        return search(() -> new TimestampSearch(segments, cursor, state.start()).first(timestamp));
+        TimestampedOffset found = search(() -> new TimestampSearch(segments, cursor, state.start()).first(timestamp));
+        requireUndamagedBelow(found == null ? state.end() : found.offset() + 1);
+        return found;
     }
 
     /** The first record with the largest timestamp. */
     @Nullable
     TimestampedOffset maxTimestamp() {
+        requireUndamagedBelow(state.end());
         return search(() -> new TimestampSearch(segments, cursor, state.start()).maxTimestamp());
+    }
+
+    /** A damaged batch may have the timestamp that a search wants. */
+    private void requireUndamagedBelow(long offset) {
+        OffsetRange damaged = quarantine.firstDamaged(state.start(), offset);
+        if (damaged != null) {
+            throw refusal(damaged);
+        }
     }
 
     private <T> @Nullable T search(Search<T> search) {
         context.requireOpen();
         try {
             return search.run();
-        } catch (CorruptSegmentException e) {
-            throw corrupt(e);
-        } catch (IOException e) {
-            throw context.dir().fail("searching " + context.partition(), e);
+        } catch (CorruptSegmentException | IOException e) {
+            throw failure(e, sealedFrom(state.start()));
         } finally {
             cursor.stop();
         }
@@ -139,12 +230,31 @@ final class LogReader {
                 .toList();
     }
 
-    private ApiException corrupt(CorruptSegmentException damage) {
-        String message = String.valueOf(damage.getMessage());
+    /** What to suspect after a failure anywhere from an offset on: known damage, or else all these sealed segments. */
+    private OffsetRange sealedFrom(long offset) {
+        OffsetRange known = quarantine.firstDamaged(offset, state.end());
+        if (known != null) {
+            return known;
+        }
+        return new OffsetRange(offset, Math.max(offset + 1, state.integrity().sealedEnd()));
+    }
+
+    private ApiException refusal(OffsetRange damaged) {
+        return quarantine.refusal(damaged + " of " + context.partition() + " are damaged");
+    }
+
+    private ApiException failure(Exception error, OffsetRange suspected) {
+        // Appends must not continue in a file that has lost its end.
+        boolean sealed = suspected.start() < state.integrity().sealedEnd();
+        if (error instanceof IOException e && !(sealed && context.isLostFile(e))) {
+            return context.dir().fail("reading " + context.partition(), e);
+        }
+        quarantine.suspect(suspected);
+        String message = String.valueOf(error.getMessage());
         if (!message.equals(lastLoggedError)) {
             lastLoggedError = message;
             LOG.error("{}: {}", context.partition(), message);
         }
-        return new ApiException(ErrorCode.CORRUPT_MESSAGE, message);
+        return quarantine.refusal(message);
     }
 }

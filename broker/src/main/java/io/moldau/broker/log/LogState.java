@@ -3,8 +3,8 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
-import io.moldau.broker.log.segment.SegmentDraft;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
@@ -37,6 +37,7 @@ final class LogState {
     private final ProducerLog producers;
     private final LogDurability durability;
     private final LogCompaction compaction;
+    private final LogIntegrity integrity;
     private final BatchCursor cursor;
 
     /** The first offset that may be read. */
@@ -62,6 +63,7 @@ final class LogState {
         boolean durable = loaded.recoveryPoint() >= end;
         this.epochs = new EpochLog(context, loaded.epochs(), loaded.epochsChanged(), durable);
         this.durability = new LogDurability(context, segments, epochs, start, loaded.recoveryPoint());
+        this.integrity = new LogIntegrity(context, this, loaded.quarantine());
         this.compaction = new LogCompaction(context, this, cursor);
     }
 
@@ -83,6 +85,10 @@ final class LogState {
 
     LogCompaction compaction() {
         return compaction;
+    }
+
+    LogIntegrity integrity() {
+        return integrity;
     }
 
     long start() {
@@ -145,7 +151,8 @@ final class LogState {
      *
      * @param baseOffset of the next record, which may be beyond the log's end: a compacted leader has gaps of any size
      */
-    private void roll(long baseOffset, TopicConfig.Segments limits, long nowMs) throws IOException {
+    void roll(long baseOffset, TopicConfig.Segments limits, long nowMs) throws IOException {
+        integrity.quarantine().acceptGap(new OffsetRange(end, baseOffset));
         segments.active().sealAt(baseOffset);
         producers.snapshot(baseOffset);
         segments.add(createSegment(baseOffset, limits, nowMs));
@@ -192,7 +199,7 @@ final class LogState {
         } catch (IOException e) {
             throw context.dir().fail("truncating " + context.partition(), e);
         }
-        onStart.run();
+        boundsChanged();
     }
 
     /** Removes everything; the next record gets {@code offset}. */
@@ -213,7 +220,7 @@ final class LogState {
         } catch (IOException e) {
             throw context.dir().fail("truncating " + context.partition() + " fully", e);
         }
-        onStart.run();
+        boundsChanged();
     }
 
     /**
@@ -259,8 +266,13 @@ final class LogState {
             highWatermark = Math.max(highWatermark, offset);
             context.dir().logStartOffsets().set(context.partition(), offset);
             epochs.truncated(epochs.epochs().truncateFromStart(offset));
-            onStart.run();
+            boundsChanged();
         }
+    }
+
+    private void boundsChanged() {
+        integrity.quarantine().retain(start, end);
+        onStart.run();
     }
 
     /** Deletes the oldest segments that are below the start or beyond the topic's limits; returns how many. */
@@ -275,11 +287,8 @@ final class LogState {
                 deleteFirst(count, config.segments());
             }
             return count;
-        } catch (CorruptSegmentException e) {
-            LOG.error("{} keeps its old segments: {}", context.partition(), e.getMessage());
-            return 0;
-        } catch (IOException e) {
-            context.dir().fail("retention of " + context.partition(), e);
+        } catch (CorruptSegmentException | IOException e) {
+            integrity.onFailure("retention of", e);
             return 0;
         }
     }
@@ -295,18 +304,8 @@ final class LogState {
         markDeleted(old, limits);
     }
 
-    /** Replaces consecutive segments with their cleaned copy. */
-    void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits) throws IOException {
-        long endOffset = oldSegments.get(oldSegments.size() - 1).endOffset();
-        draft.commit();
-        markDeleted(oldSegments, limits);
-        Segment cleaned = draft.putInPlace(endOffset, limits.maxIndexBytes());
-        segments.replace(oldSegments, cleaned);
-        producers.mergedBetween(cleaned.baseOffset(), endOffset);
-    }
-
     /** Renames the files of segments now, so that no restart finds them, and deletes them after the topic's delay. */
-    private void markDeleted(List<Segment> old, TopicConfig.Segments limits) throws IOException {
+    void markDeleted(List<Segment> old, TopicConfig.Segments limits) throws IOException {
         var paths = new ArrayList<String>();
         for (Segment segment : old) {
             paths.addAll(segment.markDeleted());

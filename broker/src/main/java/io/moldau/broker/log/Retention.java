@@ -35,7 +35,10 @@ final class Retention {
     int countDeletable(SegmentList segments, BatchCursor cursor) throws IOException {
         int count = 0;
         while (count < segments.size()
-                && decide(segments, count, dependsOnAge() ? maxTimestamp(segments.get(count), cursor) : -1)
+                && decide(
+                                segments,
+                                count,
+                                needsTimestamp(segments.get(count)) ? maxTimestamp(segments.get(count), cursor) : -1)
                         .isDeletable()) {
             count++;
         }
@@ -79,6 +82,11 @@ final class Retention {
         return segment.sizeInBytes() == 0 && segments.after(index) == null
                 ? Reason.EMPTY
                 : decide(segment.endOffset(), segment.sizeInBytes(), maxTimestampMs, segment.lastAppendMs());
+    }
+
+    /** A segment below the start is not read: it may be damaged, and no audit repairs it. */
+    private boolean needsTimestamp(Segment segment) {
+        return dependsOnAge() && segment.endOffset() > logStartOffset;
     }
 
     private boolean dependsOnAge() {

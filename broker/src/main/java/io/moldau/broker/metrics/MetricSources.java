@@ -1,6 +1,7 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.api.fetch.FetchMetric;
+import io.moldau.broker.audit.AuditMetric;
 import io.moldau.broker.group.GroupMetric;
 import io.moldau.broker.log.store.CleanerState;
 import io.moldau.broker.metadata.MetadataImage;
@@ -21,6 +22,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ public record MetricSources(
         ChannelMetrics channels,
         StoreMetrics store,
         Distribution flushes,
+        Counters<AuditMetric> audits,
+        IntSupplier damagedReplicas,
         Counters<GroupMetric> groups,
         Supplier<CleanerState> cleaner,
         TransactionVerifier verifier,

@@ -2,6 +2,7 @@ package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
 import io.moldau.broker.api.fetch.FetchMetric;
+import io.moldau.broker.audit.AuditMetric;
 import io.moldau.broker.coordinator.CoordinatorStatus;
 import io.moldau.broker.coordinator.Recovery;
 import io.moldau.broker.group.GroupCoordinatorKind;
@@ -172,6 +173,7 @@ final class ServerMetrics {
                 "time-since-last-run-ms",
                 () -> sources.clock().monotonicMs() - sources.cleaner().get().roundMs());
         cleanings();
+        audits();
         for (String directory : sources.logDirs()) {
             directories.gauge("LogDirectoryOffline", () -> isOffline(directory) ? 1 : 0, "logDirectory", directory);
             cleaner.gauge(
@@ -182,6 +184,14 @@ final class ServerMetrics {
                     "logDirectory",
                     directory);
         }
+    }
+
+    private void audits() {
+        MetricGroup audits = new MetricGroup(table, "kafka.log", "LogAudit");
+        audits.gauge("DamagedReplicaCount", () -> sources.damagedReplicas().getAsInt());
+        audits.meter("AuditedBytesPerSec", () -> sources.audits().get(AuditMetric.BYTES));
+        audits.meter("RepairsPerSec", () -> sources.audits().get(AuditMetric.REPAIRS));
+        audits.meter("UnresolvedFindingsPerSec", () -> sources.audits().get(AuditMetric.UNRESOLVED));
     }
 
     private void cleanings() {

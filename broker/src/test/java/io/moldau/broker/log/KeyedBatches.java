@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Batches of records with keys, and the table that a reader builds of them. */
-final class KeyedBatches {
+public final class KeyedBatches {
     private KeyedBatches() {}
 
     /** A record as read back: {@code "3:key=value"}, or {@code "3:key"} for a tombstone. */
@@ -97,7 +97,7 @@ final class KeyedBatches {
         return bytes == null ? "" : UTF_8.decode(bytes.duplicate()).toString();
     }
 
-    static RecordBatch of(String... records) {
+    public static RecordBatch of(String... records) {
         return of(CompressionType.NONE, 1_000, records);
     }
 

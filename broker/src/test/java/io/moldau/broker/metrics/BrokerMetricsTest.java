@@ -10,6 +10,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import io.moldau.broker.api.fetch.FetchMetric;
+import io.moldau.broker.audit.AuditMetric;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
@@ -122,6 +123,8 @@ class BrokerMetricsTest {
             channel.metrics(),
             new StoreMetrics(),
             new Distribution(),
+            new Counters<>(AuditMetric.class),
+            () -> 0,
             groupKind.metrics(),
             fixture.store()::cleaner,
             NoCoordinator.verifier(),

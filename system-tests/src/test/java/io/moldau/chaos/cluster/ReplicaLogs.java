@@ -80,8 +80,7 @@ final class ReplicaLogs {
     }
 
     /** The partition's files with names of this form, in the order of their offsets. */
-    private static Set<Path> files(Cluster cluster, int broker, TopicPartition partition, String form)
-            throws IOException {
+    static Set<Path> files(Cluster cluster, int broker, TopicPartition partition, String form) throws IOException {
         Path directory = cluster.broker(broker).data().resolve(partition.toString());
         Set<Path> files = new TreeSet<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, form)) {

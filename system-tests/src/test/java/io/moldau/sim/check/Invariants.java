@@ -1,5 +1,6 @@
 package io.moldau.sim.check;
 
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
@@ -69,6 +70,8 @@ public final class Invariants {
     /** Topics that are being deleted or are deleted: no rule holds for their logs. */
     private final Set<String> deleted = new HashSet<>();
 
+    private boolean damageExpected;
+
     /** @param excused whether a broker has lost writes of a partition and has been in the ISR ever since */
     public Invariants(MemoryTree tree, BiPredicate<Integer, TopicPartition> excused) {
         this.tree = tree;
@@ -79,6 +82,11 @@ public final class Invariants {
     /** Sets which committed records of a topic must stay; by default the newest ones. */
     public void expect(String topic, Retained kept) {
         retained.put(topic, kept);
+    }
+
+    /** Lets replicas have offsets in quarantine: such a replica is checked again after its repair. */
+    public void expectDamage() {
+        damageExpected = true;
     }
 
     /** Checks all changed state; the caller ensures that every loop counts as the current one. */
@@ -207,7 +215,7 @@ public final class Invariants {
             }
             if (first && !broker.diskFailed().getAsBoolean()) {
                 partitions.forEach((partition, rules) -> {
-                    if (!replicas.containsKey(partition)) {
+                    if (broker.partitions().shardOf(partition).find(partition) == null) {
                         rules.onMissing(id);
                     }
                 });
@@ -216,6 +224,14 @@ public final class Invariants {
 
         @SuppressWarnings("ReferenceEquality") // a replica that was created again is another object
         private void review(Partition partition) {
+            List<OffsetRange> damaged = partition.log().integrity().quarantine().damaged();
+            if (!damaged.isEmpty()) {
+                if (damageExpected) {
+                    return;
+                }
+                throw Rule.NO_FALSE_DAMAGE.broken(
+                        partition.id(), "broker " + id + " has " + damaged + " in quarantine");
+            }
             ReplicaState now = partition.state();
             Seen before = replicas.get(now.partition());
             if (before != null && before.partition() == partition && isUnchanged(before.state(), now)) {

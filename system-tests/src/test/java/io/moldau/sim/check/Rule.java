@@ -18,6 +18,7 @@ public enum Rule {
     MAXIMAL_ISR("the stored ISR has a replica that the leader does not count as in sync"),
     COMMITTED_OFFSET_STAYS("a committed offset of a group was lost"),
     FETCHED_OFFSET_WAS_COMMITTED("a coordinator returned an offset that was never committed"),
+    NO_FALSE_DAMAGE("a broker considers offsets damaged although no fault has damaged them"),
     RECORDS_IN_ORDER("a consumer skipped records or returned records twice"),
     READ_COMMITTED("a read_committed consumer returned another record than the next committed one"),
     HISTORY("the writes and reads of the clients contradict each other");

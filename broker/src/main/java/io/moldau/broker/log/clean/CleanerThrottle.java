@@ -2,7 +2,7 @@ package io.moldau.broker.log.clean;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits all cleaners of a broker together to a number of bytes per second. Safe from any thread. */
+/** Limits all cleaners of a broker together, or its audits, to a number of bytes per second. Safe from any thread. */
 public final class CleanerThrottle {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long NANOS_PER_MS = 1_000_000;
@@ -22,8 +22,8 @@ public final class CleanerThrottle {
         bytesPerSecond = newBytesPerSecond;
     }
 
-    /** How long a cleaner has to pause after it has moved these bytes, in milliseconds. */
-    long pauseMs(long bytes, long nowNanos) {
+    /** How long the caller has to pause after it has moved these bytes, in milliseconds. */
+    public long pauseMs(long bytes, long nowNanos) {
         double rate = Math.max(1, bytesPerSecond);
         if (rate >= UNLIMITED) {
             return 0;

@@ -238,9 +238,9 @@ public final class LogCleaning {
 
     private void onStopped(@Nullable Throwable error) {
         end(false);
-        if (error instanceof CorruptSegmentException e) {
+        if (error != null && (error instanceof CorruptSegmentException || context.isLostFile(error))) {
             if (!steps.isAborted()) {
-                log.damaged(String.valueOf(e.getMessage()));
+                log.damaged(String.valueOf(error.getMessage()));
             }
         } else if (error instanceof DiskFullException e) {
             LOG.warn("{} is not cleaned until its volume has more room: {}", context.partition(), e.getMessage());

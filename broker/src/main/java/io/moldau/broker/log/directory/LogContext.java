@@ -7,6 +7,8 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -98,8 +100,13 @@ public final class LogContext {
      * @param done receives the result or the error on the loop
      */
     public <T> void attempt(Callable<T> work, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+        attempt(services.background(), work, done);
+    }
+
+    /** Runs such work on other threads than those of the logs. */
+    public <T> void attempt(Background threads, Callable<T> work, BiConsumer<@Nullable T, @Nullable Throwable> done) {
         pendingTasks++;
-        services.background().run(work, loop, (result, error) -> {
+        threads.run(work, loop, (result, error) -> {
             done.accept(result, error);
             pendingTasks--;
             runIfIdle();
@@ -118,6 +125,16 @@ public final class LogContext {
             disk().delete(path);
         }
         return paths.size();
+    }
+
+    /** Whether an error means that one file is missing or short, whereas the disk works: an audit repairs that. */
+    public boolean isLostFile(Throwable error) {
+        try {
+            return (error instanceof FileNotFoundException || error instanceof EOFException)
+                    && disk().isDirectory(directory);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     public boolean isClosed() {

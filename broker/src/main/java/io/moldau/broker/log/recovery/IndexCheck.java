@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the offset index and the time index of a segment with its batches, which are passed in order. An entry is
  * wrong if a lookup through it could miss a record.
  */
-final class IndexCheck implements Closeable {
+public final class IndexCheck implements Closeable {
     private static final String NOT_RISING = "its entries do not rise";
 
     private final OffsetIndex offsets;
@@ -30,7 +30,7 @@ final class IndexCheck implements Closeable {
     private @Nullable String offsetsDefect;
     private @Nullable String timesDefect;
 
-    IndexCheck(Disk disk, String directory, long baseOffset, boolean active) throws IOException {
+    public IndexCheck(Disk disk, String directory, long baseOffset, boolean active) throws IOException {
         this.offsets = OffsetIndex.load(
                 disk, SegmentFiles.path(directory, baseOffset, SegmentFiles.OFFSET_INDEX), baseOffset, 0);
         this.times =
@@ -51,7 +51,7 @@ final class IndexCheck implements Closeable {
         }
     }
 
-    void add(RecordBatch batch, long position) throws IOException {
+    public void add(RecordBatch batch, long position) throws IOException {
         while (nextPosition <= position && offsetsDefect == null) {
             // Kafka indexes what one request appended: the offset may be that of a later batch.
             if (nextPosition < position) {
@@ -86,7 +86,7 @@ final class IndexCheck implements Closeable {
     }
 
     /** Ends the check: {@code endOffset} follows the last batch. */
-    void end(long endOffset) throws IOException {
+    public void end(long endOffset) throws IOException {
         checkTimes(endOffset);
         if (!active && nextPosition != Integer.MAX_VALUE) {
             offsetsDefect = "position " + nextPosition + " is behind the last batch";
@@ -97,14 +97,12 @@ final class IndexCheck implements Closeable {
     }
 
     /** What is wrong with the offset index, or null. */
-    @Nullable
-    String offsetsDefect() {
+    public @Nullable String offsetsDefect() {
         return offsets.exists() ? offsetsDefect : "it is missing";
     }
 
     /** What is wrong with the time index, or null. */
-    @Nullable
-    String timesDefect() {
+    public @Nullable String timesDefect() {
         return times.exists() ? timesDefect : "it is missing";
     }
 

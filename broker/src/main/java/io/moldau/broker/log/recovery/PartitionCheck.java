@@ -190,7 +190,7 @@ public final class PartitionCheck {
 
     private static String repairAdvice(long offset) {
         return "a broker does not read this at its start. A consumer that reads from offset " + offset
-                + " gets an error, or bytes whose checksum is wrong. If another replica is in sync: stop the broker,"
-                + " delete the partition's directory, start the broker, and it copies the partition again";
+                + " gets an error, or bytes whose checksum is wrong. moldau log audit fetches a sealed segment"
+                + " again from a healthy replica";
     }
 }

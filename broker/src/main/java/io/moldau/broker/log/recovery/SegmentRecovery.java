@@ -155,8 +155,7 @@ public final class SegmentRecovery {
      * @param expectedOffset the offset after the batch before it
      * @param endOffset where the next segment begins
      */
-    @Nullable
-    String defect(Segment segment, long expectedOffset, long endOffset) throws IOException {
+    public @Nullable String defect(Segment segment, long expectedOffset, long endOffset) throws IOException {
         RecordBatch batch = cursor.batch();
         if (batch.baseOffset() < expectedOffset) {
             return OFFSET_USED_BEFORE;

@@ -5,12 +5,14 @@ import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.OldFormat;
 import io.moldau.broker.log.segment.OldFormatException;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,6 +33,8 @@ public final class StaleFiles {
     /** The names in the directory, updated with each deletion and renaming: listing a directory is slow. */
     private final Set<String> names = new TreeSet<>();
 
+    private final List<OffsetRange> missing = new ArrayList<>();
+
     public StaleFiles(Disk disk, String directory, BatchCursor cursor) {
         this.disk = disk;
         this.directory = directory;
@@ -39,31 +43,66 @@ public final class StaleFiles {
 
     /**
      * Clears the directory.
+     * @param trusted the offsets whose segments must exist: not deleted, and not lost in a crash
      *
      * @return the names of the files that are left
      */
-    public Set<String> clear() throws IOException {
+    public Set<String> clear(OffsetRange trusted) throws IOException {
         names.addAll(disk.list(directory));
+        findMissing(trusted);
         long firstUnfinished = Long.MAX_VALUE;
         for (String name : names) {
             if (name.endsWith(SegmentFiles.CLEANED)) {
                 firstUnfinished = Math.min(firstUnfinished, baseOffset(name, SegmentFiles.CLEANED));
             }
         }
+        // Each kind of file explains the kind before it to the next start, should this one be killed.
+        deleteLeftovers(SegmentFiles.SWAP, firstUnfinished);
+        deleteLeftovers(SegmentFiles.CLEANED, 0);
+        finishSwaps();
+        deleteOrphans();
+        deleteLeftovers(SegmentFiles.DELETED, 0);
+        deleteLeftovers(SegmentFiles.TEMPORARY, 0);
+        return names;
+    }
+
+    private void deleteLeftovers(String suffix, long fromOffset) throws IOException {
         for (String name : List.copyOf(names)) {
-            boolean halfSwapped =
-                    name.endsWith(SegmentFiles.SWAP) && baseOffset(name, SegmentFiles.SWAP) >= firstUnfinished;
-            if (name.endsWith(SegmentFiles.DELETED)
-                    || name.endsWith(SegmentFiles.CLEANED)
-                    || name.endsWith(SegmentFiles.TEMPORARY)
-                    || halfSwapped) {
+            if (name.endsWith(suffix) && baseOffset(name, suffix) >= fromOffset) {
                 LOG.info("Deleting {}/{}, left by an earlier run", directory, name);
                 delete(name);
             }
         }
-        finishSwaps();
-        deleteOrphans();
-        return names;
+    }
+
+    /** The offsets of the sealed segments whose index {@link #clear} found without their records. */
+    public List<OffsetRange> missing() {
+        return missing;
+    }
+
+    private void findMissing(OffsetRange trusted) throws IOException {
+        if (names.stream().anyMatch(name -> name.endsWith(SegmentFiles.SWAP))) {
+            return;
+        }
+        NavigableSet<Long> logs = logs();
+        for (String name : List.copyOf(names)) {
+            long base = SegmentFiles.offsetOf(name, SegmentFiles.OFFSET_INDEX).orElse(Long.MAX_VALUE);
+            Long next = logs.ceiling(base);
+            if (next == null || next == base || !trusted.contains(OffsetRange.of(next - 1))) {
+                continue;
+            }
+            String log = SegmentFiles.name(base, SegmentFiles.LOG);
+            if (!names.contains(log + SegmentFiles.DELETED)) {
+                LOG.error("{}/{} is missing", directory, log);
+                missing.add(new OffsetRange(base, next));
+                if (base < logs.first()) {
+                    // An empty segment keeps the log start offset: followers would adopt a higher one, and delete their
+                    // copies.
+                    disk.open(directory + "/" + log, Access.WRITE).close();
+                    names.add(log);
+                }
+            }
+        }
     }
 
     /** A segment that the cleaner had completed replaces every segment that its offsets cover. */
@@ -126,7 +165,7 @@ public final class StaleFiles {
         }
     }
 
-    private Set<Long> logs() {
+    private NavigableSet<Long> logs() {
         var logs = new TreeSet<Long>();
         for (String name : names) {
             SegmentFiles.offsetOf(name, SegmentFiles.LOG).ifPresent(logs::add);

@@ -1,6 +1,7 @@
 package io.moldau.broker.log.segment;
 
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -106,6 +107,21 @@ public final class LogSlice implements AutoCloseable {
             file.suspect();
         }
         close();
+    }
+
+    /** Whether the file has lost bytes of the slice. Asks the file system. */
+    public boolean isCutOff() throws IOException {
+        return file != null && file.file().size() < position + sizeInBytes;
+    }
+
+    /** Whether the slice begins with a whole batch whose checksum is valid. Needs no memory for that batch. */
+    public boolean beginsWithValidBatch(BatchChecksum checksum) throws IOException {
+        if (file == null) {
+            return false;
+        }
+        var cursor = new BatchCursor(RecordBatch.HEADER_SIZE);
+        cursor.start(file.file(), position, position + sizeInBytes);
+        return cursor.next() && cursor.isCrcValid(checksum);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A segment that the cleaner writes beside those that it replaces. The suffix of its files shows its stage:
+ * A segment that the cleaner or a repair writes beside those that it replaces. The suffix of its files shows its stage:
  *
  * <ol>
  *   <li>{@code .cleaned}: incomplete. A restart deletes it.
@@ -87,6 +87,10 @@ public final class SegmentDraft {
                 bufferBytes);
     }
 
+    public long baseOffset() {
+        return baseOffset;
+    }
+
     public int sizeInBytes() {
         return sizeInBytes;
     }
@@ -151,14 +155,19 @@ public final class SegmentDraft {
         disk.setLastModifiedMs(path(SegmentFiles.LOG, SegmentFiles.CLEANED), lastModifiedMs);
     }
 
-    /** Deletes the draft; no other method may be called afterwards. */
-    public void discard() throws IOException {
+    /** Closes the files, and leaves them to the next start to delete. */
+    public void abandon() throws IOException {
         if (open) {
             open = false;
             indexes.close();
             transactions.close();
             file.close();
         }
+    }
+
+    /** Deletes the draft; no other method may be called afterwards. */
+    public void discard() throws IOException {
+        abandon();
         for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
             disk.delete(path(suffix, SegmentFiles.CLEANED));
         }

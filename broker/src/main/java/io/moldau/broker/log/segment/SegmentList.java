@@ -66,11 +66,11 @@ public final class SegmentList {
         return at >= 0 && end < segments.size() && segments.subList(at, end).equals(oldSegments);
     }
 
-    /** Replaces consecutive segments with one that has the base offset of the first. */
-    public void replace(List<Segment> oldSegments, Segment replacement) {
+    /** Replaces consecutive segments with others that cover the same offsets. */
+    public void replace(List<Segment> oldSegments, List<Segment> replacements) {
         int at = segments.indexOf(oldSegments.get(0));
         remove(at, at + oldSegments.size());
-        segments.add(at, replacement);
+        segments.addAll(at, replacements);
     }
 
     /** Replaces all segments by one. */

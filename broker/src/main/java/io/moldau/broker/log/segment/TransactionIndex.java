@@ -120,6 +120,9 @@ public final class TransactionIndex {
      * @throws CorruptSegmentException if an entry is wrong
      */
     public boolean collect(long fromOffset, long toOffset, List<AbortedTransaction> found) throws IOException {
+        if (!complete) {
+            throw new CorruptSegmentException(file.path(), 0, "aborted transactions are missing");
+        }
         for (int i = firstEndingFrom(fromOffset); i < entries; i++) {
             AbortedTransaction each = entryOrThrow(i);
             if (each.firstOffset() < toOffset) {
@@ -179,7 +182,7 @@ public final class TransactionIndex {
     }
 
     /** The entry, or null if it is damaged or missing. */
-    private @Nullable AbortedTransaction entry(int index) throws IOException {
+    public @Nullable AbortedTransaction entry(int index) throws IOException {
         if (index < windowStart || (index - windowStart + 1) * ENTRY_BYTES > window.limit()) {
             fill(index);
         }

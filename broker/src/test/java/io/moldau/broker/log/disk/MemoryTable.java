@@ -1,6 +1,8 @@
 package io.moldau.broker.log.disk;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** A table of a {@link MemoryDisk}. */
 final class MemoryTable implements WritableTable {
@@ -26,13 +28,20 @@ final class MemoryTable implements WritableTable {
     }
 
     @Override
-    public int getInt(long position) {
-        return file.view().getInt((int) position);
+    public int getInt(long position) throws EOFException {
+        return viewUpTo(position + Integer.BYTES).getInt((int) position);
     }
 
     @Override
-    public long getLong(long position) {
-        return file.view().getLong((int) position);
+    public long getLong(long position) throws EOFException {
+        return viewUpTo(position + Long.BYTES).getLong((int) position);
+    }
+
+    private ByteBuffer viewUpTo(long end) throws EOFException {
+        if (end > file.size()) {
+            throw new EOFException("table ends before " + end);
+        }
+        return file.view();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.BatchCursor;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.Compression;
 import io.moldau.protocol.record.RecordBatch;
@@ -29,7 +30,7 @@ class StaleFilesTest {
     }
 
     private List<String> cleared() throws IOException {
-        new StaleFiles(disk, "t-0", new BatchCursor(1000)).clear();
+        new StaleFiles(disk, "t-0", new BatchCursor(1000)).clear(OffsetRange.ALL);
         return disk.list("t-0").stream()
                 .map(name -> name.replaceFirst("^0+(?=[0-9])", ""))
                 .toList();

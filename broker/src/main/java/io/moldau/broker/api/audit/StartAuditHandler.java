@@ -1,0 +1,51 @@
+package io.moldau.broker.api.audit;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.audit.Auditor;
+import io.moldau.broker.network.Request;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.StartAuditRequest;
+import io.moldau.protocol.message.StartAuditResponse;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Answers StartAudit: starts a job that audits this broker's replicas. Stateless. */
+public final class StartAuditHandler implements ApiHandler<StartAuditRequest> {
+    private final Auditor auditor;
+
+    public StartAuditHandler(Auditor auditor) {
+        this.auditor = auditor;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.START_AUDIT;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, StartAuditRequest message) {
+        Set<TopicPartition> partitions = message.partitions().stream()
+                .map(each -> new TopicPartition(each.topic(), each.partition()))
+                .collect(Collectors.toSet());
+        request.on(auditor.loop())
+                .execute(() -> request.respond(StartAuditResponse.builder()
+                        .jobId(auditor.start(partitions, message.acceptLoss()))
+                        .build()));
+    }
+
+    @Override
+    public ApiMessage failure(StartAuditRequest message, ApiException error) {
+        return StartAuditResponse.builder()
+                .errorCode(error.error().code())
+                .errorMessage(error.getMessage())
+                .build();
+    }
+}
