@@ -101,7 +101,9 @@ class RelationStoriesTest {
         List<String> queries = new ArrayList<>(QueryGuide.read().queries());
         assertThat(queries).hasSize(10);
         // No name may be a keyword of SQL.
-        schema.forEach(each -> queries.add("select " + String.join(", ", each.columnNames()) + " from " + each.name()));
+        queries.add(schema.stream()
+                .map(each -> "exists (select " + String.join(", ", each.columnNames()) + " from " + each.name() + ")")
+                .collect(Collectors.joining(", ", "select ", "")));
         for (String sql : queries) {
             Map<Relation, List<Row>> tables = engine.resolve(sql, schema).join().stream()
                     .collect(Collectors.toMap(each -> each, each -> all.rows(each.name())));

@@ -37,6 +37,7 @@ class H2EngineTest {
     }
 
     @Test
+    @Tag("chaos")
     void aQueryThatH2CannotInterruptEnds() {
         assertThatThrownBy(() -> rows(engine(50), "select regexp_like(repeat('a', 99), '(.*a){30}b')", 0))
                 .hasMessageContaining("longer than 50 ms");
