@@ -74,7 +74,7 @@ final class BrokerRun {
     }
 
     /**
-     * Starts brokers, and returns when they are ready. A signal to the process stops them in the reverse order of their start.
+     * Returns when the brokers are ready. A signal to the process stops them in the reverse order of their start.
      *
      * @param config its questionable settings are logged as warnings
      */
