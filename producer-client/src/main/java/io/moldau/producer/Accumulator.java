@@ -2,15 +2,13 @@ package io.moldau.producer;
 
 import io.moldau.config.ProducerConfig;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.record.Compression;
-import io.moldau.protocol.record.RecordBatchBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,10 +16,9 @@ import java.util.random.RandomGenerator;
  * loop. Bounded by the {@link MemoryBudget}, in which every record has reserved its bytes.
  */
 final class Accumulator {
-    private static final int MIN_BATCH_BYTES = 512;
 
     private final ProducerConfig config;
-    private final Compression compression;
+    private final BatchBuffers buffers;
     private final Cluster cluster;
     private final MemoryBudget budget;
     private final RandomGenerator random;
@@ -31,20 +28,21 @@ final class Accumulator {
     private final Set<PartitionQueue> active = new LinkedHashSet<>();
 
     Accumulator(
-            ProducerConfig config,
-            Compression compression,
-            Cluster cluster,
-            MemoryBudget budget,
-            RandomGenerator random) {
+            ProducerConfig config, BatchBuffers buffers, Cluster cluster, MemoryBudget budget, RandomGenerator random) {
         this.config = config;
-        this.compression = compression;
+        this.buffers = buffers;
         this.cluster = cluster;
         this.budget = budget;
         this.random = random;
     }
 
     void add(PendingRecord record) {
-        topics.computeIfAbsent(record.topic(), this::newTopic).add(record);
+        TopicRecords topic = topics.get(record.topic());
+        if (topic == null) {
+            topic = newTopic(record.topic());
+            topics.put(record.topic(), topic);
+        }
+        topic.add(record);
     }
 
     /** Queues the records that waited for metadata, as far as it has arrived. */
@@ -87,12 +85,15 @@ final class Accumulator {
         active.removeIf(PartitionQueue::isIdle);
     }
 
-    void forEachDelivery(Consumer<Delivery> consumer) {
-        topics.values().forEach(topic -> topic.forEachDelivery(consumer));
+    /** Futures that are all complete when every record taken so far has its result. */
+    List<CompletableFuture<Void>> unfinished() {
+        List<CompletableFuture<Void>> ends = new ArrayList<>();
+        topics.values().forEach(topic -> topic.forEachDelivery(delivery -> ends.add(delivery.ended())));
         for (PartitionQueue queue : active) {
-            queue.waiting().forEach(batch -> batch.deliveries().forEach(consumer));
-            queue.inFlight().forEach(batch -> batch.deliveries().forEach(consumer));
+            queue.waiting().forEach(batch -> ends.add(batch.ended()));
+            queue.inFlight().forEach(batch -> ends.add(batch.ended()));
         }
+        return ends;
     }
 
     /**
@@ -137,16 +138,6 @@ final class Accumulator {
 
     private PartitionQueue newQueue(TopicPartition partition) {
         return new PartitionQueue(
-                partition,
-                config.idempotent(),
-                config.transactionalId() != null,
-                config.batchBytes(),
-                this::newBuilder,
-                budget);
-    }
-
-    private RecordBatchBuilder newBuilder(int expectedBytes, int limitBytes) {
-        return new RecordBatchBuilder(
-                compression, Math.min(Math.max(MIN_BATCH_BYTES, expectedBytes), limitBytes), limitBytes);
+                partition, config.idempotent(), config.transactionalId() != null, config.batchBytes(), buffers, budget);
     }
 }

@@ -28,6 +28,7 @@ final class BatchOutcomes {
     private final Cluster cluster;
     private final ProducerIds ids;
     private final Codecs codecs;
+    private final BatchBuffers buffers;
     private final ProducerMetrics metrics;
     private final RecordReader reader = new RecordReader(Integer.MAX_VALUE - 8);
     private final Clock clock;
@@ -43,6 +44,7 @@ final class BatchOutcomes {
             Cluster cluster,
             ProducerIds ids,
             Codecs codecs,
+            BatchBuffers buffers,
             ProducerMetrics metrics,
             Clock clock,
             IntToLongFunction backoffMs) {
@@ -51,6 +53,7 @@ final class BatchOutcomes {
         this.cluster = cluster;
         this.ids = ids;
         this.codecs = codecs;
+        this.buffers = buffers;
         this.metrics = metrics;
         this.clock = clock;
         this.backoffMs = backoffMs;
@@ -64,7 +67,13 @@ final class BatchOutcomes {
     void onResponse(PartitionQueue queue, ProducerBatch batch, Cluster.PartitionResponse response) {
         ErrorCode error = response.error();
         switch (error) {
-            case NONE -> completeBatch(queue, batch, response.baseOffset(), response.logAppendTimeMs());
+            case NONE -> {
+                completeBatch(queue, batch, response.baseOffset(), response.logAppendTimeMs());
+                // The response proves that this request is written; that of an earlier attempt may still be queued.
+                if (batch.attempts() == 1) {
+                    buffers.recycle(batch.bytes(codecs).array());
+                }
+            }
             // The batch is in the log, but so far back that the leader no longer knows its offset.
             case DUPLICATE_SEQUENCE_NUMBER -> completeBatch(queue, batch, RecordMetadata.UNKNOWN_OFFSET, -1);
             case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> onOutOfSequence(queue, batch, response);

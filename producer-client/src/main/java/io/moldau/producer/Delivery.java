@@ -1,16 +1,25 @@
 package io.moldau.producer;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The future of one record, and its share of the memory budget. Ends exactly once, on the producer's loop: callbacks of
- * the future run there and must not block. The application may complete or cancel the future before: that changes
- * nothing here.
+ * The callback of one record, and its share of the memory budget. Ends on the producer's loop. While the producer
+ * closes, the sending thread may end it as well; only the first of the two runs the callback.
  */
 final class Delivery {
-    private final CompletableFuture<RecordMetadata> future = new CompletableFuture<>();
+    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+    private static final AtomicReferenceFieldUpdater<Delivery, SendCallback> CALLBACK =
+            AtomicReferenceFieldUpdater.newUpdater(Delivery.class, SendCallback.class, "callback");
+
+    /** Null after the end. */
+    @SuppressWarnings("UnusedVariable") // used through CALLBACK
+    private volatile @Nullable SendCallback callback;
+
     private final int reservedUnits;
     private final long sentAtMs;
     private final long timestampMs;
@@ -24,14 +33,11 @@ final class Delivery {
      * @param sentAtMs when send was called, on the monotonic clock
      * @param timestampMs the record's timestamp, unless the broker sets its own
      */
-    Delivery(int reservedUnits, long sentAtMs, long timestampMs) {
+    Delivery(int reservedUnits, long sentAtMs, long timestampMs, SendCallback callback) {
+        CALLBACK.lazySet(this, callback);
         this.reservedUnits = reservedUnits;
         this.sentAtMs = sentAtMs;
         this.timestampMs = timestampMs;
-    }
-
-    CompletableFuture<RecordMetadata> future() {
-        return future;
     }
 
     int reservedUnits() {
@@ -62,19 +68,30 @@ final class Delivery {
     }
 
     void succeed(RecordMetadata metadata) {
-        future.complete(metadata);
-        end();
+        end(metadata, null);
     }
 
     void fail(ProduceException cause) {
         if (onFailure != null) {
             onFailure.accept(cause);
         }
-        future.completeExceptionally(cause);
-        end();
+        end(null, cause);
     }
 
-    private void end() {
+    /** Runs a callback of the application, whose faults must not keep other records from their results. */
+    static void report(SendCallback callback, @Nullable RecordMetadata metadata, @Nullable ProduceException failure) {
+        try {
+            callback.onCompletion(metadata, failure);
+        } catch (Throwable e) {
+            LOG.error("the callback of a record has failed", e);
+        }
+    }
+
+    private void end(@Nullable RecordMetadata metadata, @Nullable ProduceException failure) {
+        SendCallback waiting = CALLBACK.getAndSet(this, null);
+        if (waiting != null) {
+            report(waiting, metadata, failure);
+        }
         if (ended != null) {
             ended.complete(null);
         }

@@ -36,8 +36,8 @@ final class LeaderRequest {
     }
 
     /** Whether the batch fits; the first one always does. */
-    boolean hasRoom(ByteBuffer batch, int maxBytes) {
-        return parts.isEmpty() || bytes + batch.remaining() <= maxBytes;
+    boolean hasRoom(int batchBytes, int maxBytes) {
+        return parts.isEmpty() || bytes + batchBytes <= maxBytes;
     }
 
     void add(PartitionQueue queue, ProducerBatch batch, ByteBuffer encoded) {

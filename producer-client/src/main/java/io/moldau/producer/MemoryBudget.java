@@ -19,6 +19,10 @@ final class MemoryBudget {
     private final Semaphore free;
     private final AtomicInteger contenders = new AtomicInteger();
 
+    // Used by the producer's loop only.
+    private boolean withholding;
+    private int withheldUnits;
+
     MemoryBudget(long bytes) {
         this.totalUnits = (int) Math.min(Integer.MAX_VALUE, bytes / UNIT_BYTES);
         this.free = new Semaphore(totalUnits, true);
@@ -57,9 +61,25 @@ final class MemoryBudget {
         }
     }
 
-    /** Returns what {@link #acquire} took. */
+    /** Returns what {@link #acquire} took; on the producer's loop. */
     void release(int units) {
-        free.release(units);
+        if (withholding) {
+            withheldUnits += units;
+        } else {
+            free.release(units);
+        }
+    }
+
+    /** Runs a task on the producer's loop, and wakes a waiting thread once for all that the task releases. */
+    void releaseTogether(Runnable task) {
+        withholding = isContended();
+        try {
+            task.run();
+        } finally {
+            withholding = false;
+            free.release(withheldUnits);
+            withheldUnits = 0;
+        }
     }
 
     /** Whether a thread waits for memory: a reason to send batches that are not full. */

@@ -3,10 +3,8 @@ package io.moldau.producer;
 import io.moldau.producer.ProducerBatch.WriteStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.Codecs;
-import io.moldau.protocol.record.RecordBatchBuilder;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -25,28 +23,20 @@ final class PartitionQueue {
     /** How many of a producer's last batches a leader remembers. */
     static final int MAX_IN_FLIGHT_IDEMPOTENT = 5;
 
-    /** Creates the builders of batches. */
-    interface Builders {
-
-        /**
-         * A batch without records.
-         *
-         * @param expectedBytes the probable size of the batch, uncompressed
-         * @param limitBytes its largest size
-         */
-        RecordBatchBuilder begin(int expectedBytes, int limitBytes);
-    }
-
     private final TopicPartition partition;
     private final boolean idempotent;
     private final boolean transactional;
     private final int batchBytes;
-    private final Builders builders;
+    private final BatchBuffers builders;
     private final MemoryBudget budget;
     private final CompressionRatio ratio = new CompressionRatio();
     private final NavigableMap<Long, ProducerBatch> waiting = new TreeMap<>();
     private final NavigableMap<Long, ProducerBatch> inFlight = new TreeMap<>();
     private final SequenceNumbers sequences = new SequenceNumbers();
+
+    /** The last waiting batch, while it may take more records. */
+    private @Nullable ProducerBatch filling;
+
     private long recordsSoFar;
     private long batchesSent;
     private int lastBatchBytes;
@@ -60,7 +50,7 @@ final class PartitionQueue {
             boolean idempotent,
             boolean transactional,
             int batchBytes,
-            Builders builders,
+            BatchBuffers builders,
             MemoryBudget budget) {
         this.partition = partition;
         this.idempotent = idempotent;
@@ -79,8 +69,7 @@ final class PartitionQueue {
     }
 
     void append(PendingRecord record) {
-        Map.Entry<Long, ProducerBatch> last = waiting.lastEntry();
-        if (last == null || !last.getValue().tryAppend(record)) {
+        if (filling == null || !filling.tryAppend(record)) {
             ProducerBatch batch = new ProducerBatch(
                     partition,
                     recordsSoFar,
@@ -96,6 +85,7 @@ final class PartitionQueue {
                 return;
             }
             waiting.put(batch.firstRecord(), batch);
+            filling = batch;
         }
         recordsSoFar++;
     }
@@ -168,7 +158,7 @@ final class PartitionQueue {
 
     /** Moves a batch to those in flight, and numbers it if that is necessary. The caller sends it. */
     void markInFlight(ProducerBatch batch, Codecs codecs) {
-        waiting.remove(batch.firstRecord());
+        removeWaiting(batch);
         inFlight.put(batch.firstRecord(), batch);
         if (idempotent && !batch.hasSequence()) {
             batch.assignSequence(
@@ -184,7 +174,14 @@ final class PartitionQueue {
     /** Removes a batch permanently. */
     void remove(ProducerBatch batch) {
         inFlight.remove(batch.firstRecord());
+        removeWaiting(batch);
+    }
+
+    private void removeWaiting(ProducerBatch batch) {
         waiting.remove(batch.firstRecord());
+        if (batch == filling) {
+            filling = null;
+        }
     }
 
     /** Puts a batch back in its place, to be retried. */

@@ -7,7 +7,6 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatchBuilder;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -88,29 +87,35 @@ public final class Producer<K, V> implements AutoCloseable {
      * @return completes when the record is acknowledged according to {@code acks}; every failure is reported through it
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord<K, V> record) {
-        CompletableFuture<RecordMetadata> sent = enqueue(record);
-        if (config.transactionalId() != null && sent.isCompletedExceptionally()) {
-            // A transaction without one of its records must not be committed.
-            CompletableFuture<?> unused = sent.whenComplete((metadata, failure) -> {
-                if (failure instanceof ProduceException cause) {
-                    loop.execute(() -> sender.failTransaction(cause));
-                }
-            });
-        }
+        SendFuture sent = new SendFuture();
+        send(record, sent);
         return sent;
     }
 
-    private CompletableFuture<RecordMetadata> enqueue(ProducerRecord<K, V> record) {
-        ByteBuffer key;
-        ByteBuffer value;
-        try {
-            key = wrap(keySerializer.serialize(record.topic(), record.key()));
-            value = wrap(valueSerializer.serialize(record.topic(), record.value()));
-        } catch (RuntimeException e) {
-            return failed(new ProduceException(
-                    Reason.SERIALIZATION, "cannot serialize a record for topic " + record.topic(), null, e));
+    /** Sends a record without a future, which costs less. Key and value must not change until the callback runs. */
+    public void send(ProducerRecord<K, V> record, SendCallback callback) {
+        ProduceException refusal = enqueue(record, callback);
+        if (refusal != null) {
+            if (config.transactionalId() != null) {
+                // A transaction without one of its records must not be committed.
+                loop.execute(() -> sender.failTransaction(refusal));
+            }
+            Delivery.report(callback, null, refusal);
         }
-        long bytes = RecordBatchBuilder.estimateBatchBytes(key, value, record.headers());
+    }
+
+    /** Returns why the record is refused, or null. */
+    private @Nullable ProduceException enqueue(ProducerRecord<K, V> record, SendCallback callback) {
+        byte[] key;
+        byte[] value;
+        try {
+            key = keySerializer.serialize(record.topic(), record.key());
+            value = valueSerializer.serialize(record.topic(), record.value());
+        } catch (RuntimeException e) {
+            return new ProduceException(
+                    Reason.SERIALIZATION, "cannot serialize a record for topic " + record.topic(), null, e);
+        }
+        long bytes = RecordBatchBuilder.estimateBatchBytes(length(key), length(value), record.headers());
         if (bytes > config.maxRequestBytes()) {
             return tooLarge(bytes, "max.request.size=" + config.maxRequestBytes());
         }
@@ -120,17 +125,16 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         ProduceException refusal = reserve(units);
         if (refusal != null) {
-            return failed(refusal);
+            return refusal;
         }
         Long requested = record.timestampMs();
         long timestampMs = requested == null ? clock.wallMs() : requested;
-        Delivery delivery = new Delivery(units, clock.monotonicMs(), timestampMs);
-        queue.add(new PendingRecord(
-                record.topic(), record.partition(), timestampMs, key, value, record.headers(), delivery));
+        Delivery delivery = new Delivery(units, clock.monotonicMs(), timestampMs, callback);
+        queue.add(new PendingRecord(record.topic(), record.partition(), key, value, record.headers(), delivery));
         if (ending) {
             delivery.fail(closedException());
         }
-        return delivery.future();
+        return null;
     }
 
     /**
@@ -324,16 +328,11 @@ public final class Producer<K, V> implements AutoCloseable {
         return ProduceException.of(Reason.CLOSED, "the producer is closed");
     }
 
-    private static CompletableFuture<RecordMetadata> tooLarge(long bytes, String limit) {
-        return failed(ProduceException.of(
-                Reason.TOO_LARGE, "a record takes " + bytes + " bytes, which is more than " + limit));
+    private static ProduceException tooLarge(long bytes, String limit) {
+        return ProduceException.of(Reason.TOO_LARGE, "a record takes " + bytes + " bytes, which is more than " + limit);
     }
 
-    private static CompletableFuture<RecordMetadata> failed(ProduceException cause) {
-        return CompletableFuture.failedFuture(cause);
-    }
-
-    private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
-        return bytes == null ? null : ByteBuffer.wrap(bytes);
+    private static int length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.protocol.record.Sequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class ProducerBatch {
     private final RecordBatchBuilder builder;
     private final MemoryBudget budget;
     private final boolean transactional;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable ByteBuffer bytes;
     private boolean closed;
     private WriteStatus writeStatus = WriteStatus.NOT_WRITTEN;
@@ -77,7 +79,9 @@ final class ProducerBatch {
     }
 
     boolean tryAppend(PendingRecord record) {
-        if (closed || !builder.tryAppend(record.timestampMs(), record.key(), record.value(), record.headers())) {
+        if (closed
+                || !builder.tryAppend(
+                        record.delivery().timestampMs(), record.keyBuffer(), record.valueBuffer(), record.headers())) {
             closed = true;
             return false;
         }
@@ -101,8 +105,9 @@ final class ProducerBatch {
         return deliveries.size();
     }
 
-    List<Delivery> deliveries() {
-        return deliveries;
+    /** Completes when all records have their results, even if the batch is split. */
+    CompletableFuture<Void> ended() {
+        return ended;
     }
 
     /** Whether the batch accepts no more records. */
@@ -120,16 +125,21 @@ final class ProducerBatch {
 
     /** The encoded batch; the first call compresses it. */
     ByteBuffer bytes(Codecs codecs) {
-        ByteBuffer encoded = bytes;
-        if (encoded == null) {
-            closed = true;
-            encoded = builder.build(
-                    codecs, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, RecordBatch.NO_SEQUENCE);
-            if (transactional) {
-                new RecordBatch().wrap(encoded, 0).setTransactional(false);
-            }
-            bytes = encoded;
+        return bytes != null ? bytes : encode(codecs, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH);
+    }
+
+    /** The size of {@link #bytes}. Encodes only to compress: a batch without its sequence needs a second checksum. */
+    int sizeInBytes(Codecs codecs) {
+        return builder.compresses() ? bytes(codecs).remaining() : builder.uncompressedBytes();
+    }
+
+    private ByteBuffer encode(Codecs codecs, long producerId, short epoch) {
+        closed = true;
+        ByteBuffer encoded = builder.build(codecs, producerId, epoch, sequence);
+        if (transactional) {
+            new RecordBatch().wrap(encoded, 0).setTransactional(false);
         }
+        bytes = encoded;
         return encoded;
     }
 
@@ -140,7 +150,11 @@ final class ProducerBatch {
     /** Sets the sequence numbers. The batch must not be in flight. */
     void assignSequence(Codecs codecs, long producerId, short epoch, int baseSequence) {
         sequence = baseSequence;
-        new RecordBatch().wrap(bytes(codecs), 0).setProducerState(producerId, epoch, baseSequence);
+        if (bytes == null) {
+            encode(codecs, producerId, epoch);
+        } else {
+            new RecordBatch().wrap(bytes, 0).setProducerState(producerId, epoch, baseSequence);
+        }
     }
 
     /** Removes the sequence numbers; the next attempt sets new ones. */
@@ -198,6 +212,7 @@ final class ProducerBatch {
             delivery.succeed(new RecordMetadata(partition, offset, timestampMs));
             offset += baseOffset < 0 ? 0 : 1;
         }
+        ended.complete(null);
     }
 
     void fail(ProduceException cause) {
@@ -205,6 +220,7 @@ final class ProducerBatch {
         for (Delivery delivery : deliveries) {
             delivery.fail(cause);
         }
+        ended.complete(null);
     }
 
     /** Returns the memory of all records at once; one by one that would cost more than everything else here. */
@@ -239,6 +255,9 @@ final class ProducerBatch {
             taken += part.recordCount();
         }
         done = true;
+        CompletableFuture<Void> unused = CompletableFuture.allOf(
+                        pieces.stream().map(ProducerBatch::ended).toArray(CompletableFuture[]::new))
+                .thenRun(() -> ended.complete(null));
         return pieces;
     }
 

@@ -67,9 +67,11 @@ final class Sender implements Transactions.Records {
         this.metrics = metrics;
         this.clock = clock;
         this.loop = loop;
-        this.accumulator = new Accumulator(config, compression, cluster, budget, random);
+        BatchBuffers buffers = new BatchBuffers(compression, config.batchBytes(), config.bufferBytes());
+        this.accumulator = new Accumulator(config, buffers, cluster, budget, random);
         this.ids = new ProducerIds(cluster, loop, backoffMs, this::run, this::onNoProducerId);
-        this.outcomes = new BatchOutcomes(config, compression, cluster, ids, codecs, metrics, clock, backoffMs);
+        this.outcomes =
+                new BatchOutcomes(config, compression, cluster, ids, codecs, buffers, metrics, clock, backoffMs);
         this.transactions = coordinator == null ? null : new Transactions(coordinator, this, loop, backoffMs);
         cluster.onMetadata(this::onMetadata);
         cluster.onAuthenticationFailure(this::onAuthenticationFailure);
@@ -175,8 +177,7 @@ final class Sender implements Transactions.Records {
     /** Sends everything without lingering; completes when every record taken so far has completed or failed. */
     @Override
     public CompletableFuture<Void> flush() {
-        List<CompletableFuture<?>> open = new ArrayList<>();
-        accumulator.forEachDelivery(delivery -> open.add(delivery.ended()));
+        List<CompletableFuture<Void>> open = accumulator.unfinished();
         if (open.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -216,7 +217,7 @@ final class Sender implements Transactions.Records {
                 cluster.refresh(queue.partition().topic());
             } else if (requestsInFlight.getOrDefault(leader, 0) < config.maxInFlightRequests()) {
                 LeaderRequest request = requests.computeIfAbsent(leader, LeaderRequest::new);
-                if (request.hasRoom(batch.bytes(codecs), config.maxRequestBytes())) {
+                if (request.hasRoom(batch.sizeInBytes(codecs), config.maxRequestBytes())) {
                     queue.markInFlight(batch, codecs);
                     request.add(queue, batch, batch.bytes(codecs));
                     accumulator.moveToBack(queue);
@@ -263,7 +264,7 @@ final class Sender implements Transactions.Records {
             requestsInFlight.merge(request.leader(), -1, Integer::sum);
             metrics.recordRequestEnd();
             if (!ended) {
-                onOutcome(request, outcome);
+                budget.releaseTogether(() -> onOutcome(request, outcome));
                 run();
             }
         });

@@ -22,27 +22,27 @@ final class TopicRecords {
     private final Partitioner partitioner;
     private final MemoryBudget budget;
     private final Function<TopicPartition, PartitionQueue> newQueue;
-    private final Consumer<PartitionQueue> onAppended;
+    private final Consumer<PartitionQueue> onActive;
     private final List<PartitionQueue> queues = new ArrayList<>();
     private final Deque<PendingRecord> unplaced = new ArrayDeque<>();
 
     /** No waiting record is for a partition below this one, so later records for those partitions keep their order. */
     private int lowestUnplaced = Integer.MAX_VALUE;
 
-    /** @param onAppended receives every queue to which a record is appended */
+    /** @param onActive receives each idle queue that gets a record */
     TopicRecords(
             String topic,
             Cluster cluster,
             Partitioner partitioner,
             MemoryBudget budget,
             Function<TopicPartition, PartitionQueue> newQueue,
-            Consumer<PartitionQueue> onAppended) {
+            Consumer<PartitionQueue> onActive) {
         this.topic = topic;
         this.cluster = cluster;
         this.partitioner = partitioner;
         this.budget = budget;
         this.newQueue = newQueue;
-        this.onAppended = onAppended;
+        this.onActive = onActive;
     }
 
     void add(PendingRecord record) {
@@ -106,8 +106,10 @@ final class TopicRecords {
             queues.add(newQueue.apply(new TopicPartition(topic, queues.size())));
         }
         PartitionQueue queue = queues.get(partition);
+        if (queue.isIdle()) {
+            onActive.accept(queue);
+        }
         queue.append(record);
-        onAppended.accept(queue);
         return true;
     }
 
@@ -120,7 +122,7 @@ final class TopicRecords {
         return partitions == 0
                 ? 0
                 : partitioner.choose(
-                        record.key(),
+                        record.keyBuffer(),
                         record.delivery().reservedUnits() * MemoryBudget.UNIT_BYTES,
                         partitions,
                         () -> withLeader(partitions));

@@ -49,6 +49,10 @@ final class FakeCluster implements Cluster {
     private final Set<String> refreshing = new HashSet<>();
     private final Map<String, ErrorCode> refusals = new HashMap<>();
     final List<List<PartitionData>> requests = new ArrayList<>();
+
+    /** The producer's own array of each batch that it has sent. */
+    final List<byte[]> sentArrays = new ArrayList<>();
+
     final List<Integer> inFlightSeen = new ArrayList<>();
     Function<PartitionData, Fate> onProduce = part -> new Serve();
     Function<Integer, IdOutcome> onInitProducerId = attempt -> new Assigned(1_000 + attempt, (short) 0);
@@ -135,6 +139,7 @@ final class FakeCluster implements Cluster {
         // Copies the bytes at the time of sending, because the sender may change its buffers later.
         List<PartitionData> copies = new ArrayList<>();
         for (PartitionData part : parts) {
+            sentArrays.add(part.batch().array());
             byte[] bytes = new byte[part.batch().remaining()];
             part.batch().get(part.batch().position(), bytes);
             copies.add(new PartitionData(part.partition(), ByteBuffer.wrap(bytes)));

@@ -17,7 +17,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +51,54 @@ class ProducerTest {
         assertThat(futures.subList(0, 8)).allMatch(CompletableFuture::isDone);
         harness.await(futures.get(9));
         assertThat(harness.cluster.log("t", 0).values()).hasSize(10);
+    }
+
+    @Test
+    void aCallbackGetsEachResultOnceEvenIfItThrows() {
+        Harness harness = new Harness("max.request.size", "1000");
+        List<Object> results = new ArrayList<>();
+        SendCallback callback = (metadata, failure) -> {
+            results.add(
+                    failure != null
+                            ? failure.reason()
+                            : Objects.requireNonNull(metadata).offset());
+            throw new IllegalStateException("of the application");
+        };
+        for (String value : List.of("a", "x".repeat(2_000), "b")) {
+            harness.producer.send(ProducerRecord.of("t", 0, null, value), callback);
+        }
+        harness.await(harness.producer.flushed());
+
+        assertThat(results).containsExactly(Reason.TOO_LARGE, 0L, 1L);
+        harness.assertNothingHeld();
+    }
+
+    @Test
+    void flushWaitsForAllPiecesOfASplitBatch() {
+        Harness harness = new Harness();
+        harness.await(harness.send("gets the metadata"));
+        harness.cluster.maxBatchBytes = 500;
+        var futures =
+                Stream.generate(() -> harness.send("x".repeat(200))).limit(20).toList();
+
+        var allDone =
+                harness.producer.flushed().thenApply(flushed -> futures.stream().allMatch(CompletableFuture::isDone));
+
+        assertThat(harness.await(allDone)).isTrue();
+    }
+
+    @Test
+    void onlyABatchThatWasSentOnceLeavesItsArrayToTheNext() {
+        Harness harness = new Harness("batch.size", "1000");
+        List<byte[]> arrays = harness.cluster.sentArrays;
+        var usual = harness.cluster.onProduce;
+        harness.cluster.onProduce =
+                part -> arrays.size() == 2 ? new Refuse(ErrorCode.NOT_ENOUGH_REPLICAS) : usual.apply(part);
+        List<String> values = List.of("a".repeat(900), "retried".repeat(100), "c");
+        values.forEach(value -> harness.await(harness.send(value)));
+
+        assertThat(arrays.get(1)).isSameAs(arrays.get(0)).isNotSameAs(arrays.get(3));
+        assertThat(harness.cluster.log("t", 0).values()).isEqualTo(values);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.moldau.consumer.Deserializers;
 import io.moldau.process.Limits;
 import io.moldau.producer.ProducerRecord;
 import io.moldau.producer.Producers;
+import io.moldau.producer.SendCallback;
 import io.moldau.producer.Serializers;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.Closeable;
@@ -92,11 +93,15 @@ enum ClientLibrary {
         Writer writer(String bootstrap, String topic, Runnable onAcknowledged) {
             var producer = Producers.open(
                     ProducerConfig.of(producerSettings(bootstrap)), Serializers.bytes(), Serializers.bytes());
+            SendCallback callback = (metadata, failure) -> {
+                if (failure == null) {
+                    onAcknowledged.run();
+                }
+            };
             return new Writer() {
                 @Override
                 public void send(byte @Nullable [] key, byte[] value) {
-                    var unused =
-                            producer.send(ProducerRecord.of(topic, key, value)).thenRun(onAcknowledged);
+                    producer.send(ProducerRecord.of(topic, key, value), callback);
                 }
 
                 @Override

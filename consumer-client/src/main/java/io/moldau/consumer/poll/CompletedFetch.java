@@ -115,7 +115,8 @@ final class CompletedFetch<K, V> {
 
     private static long size(LogRecord record) {
         long size = (long) size(record.key()) + size(record.value());
-        for (RecordHeader header : record.headers()) {
+        for (int i = 0; i < record.headers().size(); i++) {
+            RecordHeader header = record.headers().get(i);
             size += header.key().length() + size(header.value());
         }
         return size;

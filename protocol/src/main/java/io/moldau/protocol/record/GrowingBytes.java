@@ -19,7 +19,12 @@ final class GrowingBytes extends OutputStream {
     private int size;
 
     GrowingBytes(int initialBytes, int maxBytes, BatchDefect whenFull) {
-        this.array = new byte[Math.min(initialBytes, maxBytes)];
+        this(new byte[Math.min(initialBytes, maxBytes)], maxBytes, whenFull);
+    }
+
+    /** Empty at first; overwrites {@code array}. */
+    GrowingBytes(byte[] array, int maxBytes, BatchDefect whenFull) {
+        this.array = array;
         this.maxBytes = maxBytes;
         this.whenFull = whenFull;
     }

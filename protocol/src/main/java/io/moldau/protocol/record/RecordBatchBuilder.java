@@ -31,17 +31,26 @@ public final class RecordBatchBuilder {
      * @param limitBytes limit of uncompressed bytes, above which further records are refused
      */
     public RecordBatchBuilder(Compression compression, int initialBytes, int limitBytes) {
+        this(
+                compression,
+                new byte[Math.min(MAX_ARRAY_BYTES, Math.max(RecordBatch.HEADER_SIZE, initialBytes))],
+                limitBytes);
+    }
+
+    /** A builder that owns and overwrites {@code array}, which has room for the header at least. */
+    public RecordBatchBuilder(Compression compression, byte[] array, int limitBytes) {
         this.compression = compression;
         this.limitBytes = limitBytes;
-        this.bytes = new GrowingBytes(
-                Math.max(RecordBatch.HEADER_SIZE, initialBytes), MAX_ARRAY_BYTES, BatchDefect.TOO_LARGE);
+        this.bytes = new GrowingBytes(array, MAX_ARRAY_BYTES, BatchDefect.TOO_LARGE);
         bytes.setSize(RecordBatch.HEADER_SIZE);
     }
 
-    /** Upper bound of the uncompressed size of a batch with this one record. May exceed the largest possible batch. */
-    public static long estimateBatchBytes(
-            @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
-        long body = bodySizeWithoutDeltas(key, value, headers)
+    /**
+     * Upper bound of the uncompressed size of a batch with one record. May exceed the largest possible batch. A null
+     * key or value counts as 0 bytes.
+     */
+    public static long estimateBatchBytes(int keyBytes, int valueBytes, List<RecordHeader> headers) {
+        long body = bodySizeWithoutDeltas(keyBytes, valueBytes, headers)
                 + GrowingBytes.sizeOfVarlong(Long.MIN_VALUE)
                 + GrowingBytes.sizeOfVarint(Integer.MIN_VALUE);
         return RecordBatch.HEADER_SIZE + GrowingBytes.sizeOfVarint(Integer.MIN_VALUE) + body;
@@ -56,7 +65,7 @@ public final class RecordBatchBuilder {
     public boolean tryAppend(
             long timestamp, @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
         long timestampDelta = count == 0 ? 0 : timestamp - baseTimestamp;
-        long body = bodySizeWithoutDeltas(key, value, headers)
+        long body = bodySizeWithoutDeltas(length(key), length(value), headers)
                 + GrowingBytes.sizeOfVarlong(timestampDelta)
                 + GrowingBytes.sizeOfVarint(count);
         long end = bytes.size() + body + GrowingBytes.sizeOfVarint((int) Math.min(body, Integer.MAX_VALUE));
@@ -71,7 +80,8 @@ public final class RecordBatchBuilder {
         writeNullable(key);
         writeNullable(value);
         bytes.writeVarint(headers.size());
-        for (RecordHeader header : headers) {
+        for (int i = 0; i < headers.size(); i++) {
+            RecordHeader header = headers.get(i);
             byte[] name = Utf8.encode(header.key());
             bytes.writeVarint(name.length);
             bytes.write(name, 0, name.length);
@@ -85,6 +95,11 @@ public final class RecordBatchBuilder {
 
     public int recordCount() {
         return count;
+    }
+
+    /** Whether {@link #build} compresses, which changes the size. */
+    public boolean compresses() {
+        return compression.type() != CompressionType.NONE;
     }
 
     /** The current size before compression, header included. */
@@ -125,7 +140,7 @@ public final class RecordBatchBuilder {
 
     private ByteBuffer encodeRecords(Codecs codecs) {
         uncompressedBytes = bytes.size();
-        if (compression.type() == CompressionType.NONE) {
+        if (!compresses()) {
             return bytes.toBuffer();
         }
         byte[] compressed = codecs.compress(
@@ -148,17 +163,22 @@ public final class RecordBatchBuilder {
         }
     }
 
-    private static long bodySizeWithoutDeltas(
-            @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
-        long size = 1 + nullableSize(key) + nullableSize(value) + GrowingBytes.sizeOfVarint(headers.size());
-        for (RecordHeader header : headers) {
+    private static long bodySizeWithoutDeltas(int keyBytes, int valueBytes, List<RecordHeader> headers) {
+        long size = 1 + fieldSize(keyBytes) + fieldSize(valueBytes) + GrowingBytes.sizeOfVarint(headers.size());
+        for (int i = 0; i < headers.size(); i++) {
+            RecordHeader header = headers.get(i);
             int name = Utf8.encodedLength(header.key());
-            size += GrowingBytes.sizeOfVarint(name) + name + nullableSize(header.value());
+            size += fieldSize(name) + fieldSize(length(header.value()));
         }
         return size;
     }
 
-    private static long nullableSize(@Nullable ByteBuffer value) {
-        return value == null ? 1 : (long) GrowingBytes.sizeOfVarint(value.remaining()) + value.remaining();
+    private static long fieldSize(int length) {
+        return (long) GrowingBytes.sizeOfVarint(length) + length;
+    }
+
+    /** Null takes as much room as an empty field. */
+    private static int length(@Nullable ByteBuffer field) {
+        return field == null ? 0 : field.remaining();
     }
 }

@@ -99,6 +99,10 @@ final class RecordCursor {
         return keyLength != NULL_LENGTH;
     }
 
+    boolean hasHeaders() {
+        return headerCount > 0;
+    }
+
     boolean hasValue() {
         return valueLength != NULL_LENGTH;
     }
@@ -158,9 +162,15 @@ final class RecordCursor {
         return start;
     }
 
+    /** Most have one byte; this method is small enough for the compiler to inline it. */
     private int varint() {
-        int value = 0;
-        for (int shift = 0; shift < 35; shift += 7) {
+        byte first = readByte();
+        return first >= 0 ? (first >>> 1) ^ -(first & 1) : longerVarint(first);
+    }
+
+    private int longerVarint(byte first) {
+        int value = first & 0x7f;
+        for (int shift = 7; shift < 35; shift += 7) {
             byte next = readByte();
             if (shift == 28 && (next & 0xf0) != 0) {
                 break;

@@ -62,6 +62,6 @@ public final class RecordIterator implements Iterator<LogRecord> {
                 logAppendTime ? maxTimestamp : baseTimestamp + cursor.timestampDelta(),
                 cursor.hasKey() ? cursor.key() : null,
                 cursor.hasValue() ? cursor.value() : null,
-                List.of(cursor.headers()));
+                cursor.hasHeaders() ? List.of(cursor.headers()) : List.of());
     }
 }

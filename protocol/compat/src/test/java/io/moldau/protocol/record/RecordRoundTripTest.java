@@ -134,7 +134,10 @@ class RecordRoundTripTest {
     void sizeEstimatesAreNeverTooSmall() {
         for (SimpleRecord record : KafkaOracle.randomRecords(random, 300)) {
             RecordBatchBuilder builder = builderOf(Compression.NONE, record);
-            assertThat(RecordBatchBuilder.estimateBatchBytes(record.key(), record.value(), headersOf(record)))
+            assertThat(RecordBatchBuilder.estimateBatchBytes(
+                            record.key() == null ? 0 : record.key().remaining(),
+                            record.value() == null ? 0 : record.value().remaining(),
+                            headersOf(record)))
                     .isBetween((long) builder.uncompressedBytes(), builder.uncompressedBytes() + 20L);
         }
     }
