@@ -42,6 +42,18 @@ class LauncherTest {
     }
 
     @Test
+    void eachJavaGetsItsKindOfArchive() throws IOException, InterruptedException {
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$1\"\n");
+        Path archive = Files.writeString(home.resolve("bin/target/moldau.jsa"), "classes");
+        Path cache = Files.writeString(home.resolve("bin/target/moldau.aot"), "linked classes");
+        assertThat(run(Map.of(), "bin/moldau", "--help"))
+                .containsExactly("-XX:SharedArchiveFile=" + archive.toRealPath());
+
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        assertThat(run(Map.of(), "bin/moldau", "--help")).containsExactly("-XX:AOTCache=" + cache.toRealPath());
+    }
+
+    @Test
     void cdpathDoesNotLeadElsewhere() throws IOException, InterruptedException {
         String real = home.toRealPath().toString();
         Map<String, String> environment = Map.of("CDPATH", "/usr");
