@@ -39,7 +39,7 @@ final class ClientCost {
         int pairs = args.length == 0 ? 5 : Integer.parseInt(args[0]);
         try (BrokerProcess broker = new BrokerProcess(BrokerKind.MOLDAU, BrokerFixture.freshDirectory("ClientCost"))
                         .with("log.segment.delete.delay.ms", "0")
-                        .withJvmOptions("-Xms1G", "-Xmx1G")
+                        .asInProduction()
                         .start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
                 Client kafka = Client.start(ClientLibrary.KAFKA, broker);
