@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * own, which grows with the received bytes, at most fourfold at a time, and not by the size prefix. The budget includes
  * the bytes of unfinished frames and of frames in use; input that waits at a frame boundary is limited to one read of
  * the socket.
+ *
+ * <p>A connection without a budget receives responses that it has asked for, and believes a prefix of up to 16 MiB.
  */
 final class FrameDecoder {
 
@@ -24,9 +26,13 @@ final class FrameDecoder {
     private static final int PREFIX_BYTES = 4;
     private static final int MIN_PARTIAL_BYTES = 512;
 
+    /** With less room, an ordinary read is better: it brings the next frames as well. */
+    private static final int MIN_LENT_BYTES = 64 * 1024;
+
     private int maxFrameBytes;
     private FrameBudget budget;
     private final ByteBufAllocator allocator;
+    private final ResponseBuffers responses;
     private final Consumer<ByteBuf> frames;
 
     /**
@@ -44,6 +50,9 @@ final class FrameDecoder {
     /** The unfinished frame; its capacity is reserved from the budget. Null between frames. */
     private @Nullable ByteBuf partial;
 
+    /** The last result of {@link #lendRoom}. */
+    private @Nullable ByteBuf lent;
+
     private boolean closed;
 
     /** @param frames receives each frame, with its bytes reserved from the budget; the receiver releases both */
@@ -51,6 +60,7 @@ final class FrameDecoder {
         this.maxFrameBytes = maxFrameBytes;
         this.budget = budget;
         this.allocator = allocator;
+        this.responses = new ResponseBuffers(allocator);
         this.frames = frames;
     }
 
@@ -70,6 +80,19 @@ final class FrameDecoder {
         } else {
             input.add(bytes);
         }
+    }
+
+    /**
+     * An empty buffer for the next read, over the free room of the unfinished frame; null if there is too little. The
+     * caller passes it to {@link #add} or releases it, and asks again before each read.
+     */
+    @Nullable
+    ByteBuf lendRoom() {
+        lent = partial != null && partial.isDirect() && input.isEmpty() && partial.isWritable(MIN_LENT_BYTES)
+                ? partial.retainedSlice(partial.writerIndex(), partial.writableBytes())
+                        .clear()
+                : null;
+        return lent;
     }
 
     /** Whether a frame has arrived in part. */
@@ -129,6 +152,7 @@ final class FrameDecoder {
     private boolean decodeFrom(ByteBuf bytes) throws BadFrameException {
         int frameBytes = prefix;
         if (partial == null && bytes.readableBytes() >= frameBytes) {
+            responses.clear();
             reserve(frameBytes);
             handOver(bytes.readRetainedSlice(frameBytes));
             return true;
@@ -136,13 +160,19 @@ final class FrameDecoder {
         return gather(bytes, frameBytes);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the very buffer, not its content
     private boolean gather(ByteBuf bytes, int frameBytes) throws BadFrameException {
         int take = Math.min(bytes.readableBytes(), frameBytes - (partial == null ? 0 : partial.readableBytes()));
         if (take == 0 && frameBytes > 0) {
             return false;
         }
         ByteBuf frame = roomFor(take, frameBytes);
-        frame.writeBytes(bytes, take);
+        if (bytes == lent) {
+            frame.writerIndex(frame.writerIndex() + take);
+            bytes.skipBytes(take);
+        } else {
+            frame.writeBytes(bytes, take);
+        }
         if (frame.readableBytes() < frameBytes) {
             return false;
         }
@@ -159,10 +189,15 @@ final class FrameDecoder {
         if (frame != null && needed <= held) {
             return frame;
         }
-        int capacity = (int) Math.min(frameBytes, Math.max(MIN_PARTIAL_BYTES, 4L * needed));
+        boolean atOnce = budget.equals(FrameBudget.UNLIMITED) && frameBytes <= ResponseBuffers.MAX_FRAME_BYTES;
+        int capacity = atOnce ? frameBytes : (int) Math.min(frameBytes, Math.max(MIN_PARTIAL_BYTES, 4L * needed));
         reserve(capacity - held);
         try {
-            frame = frame == null ? allocator.buffer(capacity, frameBytes) : frame.capacity(capacity);
+            if (frame != null) {
+                frame.capacity(capacity);
+            } else {
+                frame = atOnce ? responses.allocate(frameBytes) : allocator.buffer(capacity, frameBytes);
+            }
         } catch (OutOfMemoryError e) {
             budget.release(capacity - held);
             throw new BadFrameException("no memory for a frame of " + frameBytes + " bytes");
@@ -196,6 +231,7 @@ final class FrameDecoder {
     /** Drops all unfinished input, and all input that is added later. */
     void close() {
         closed = true;
+        responses.clear();
         if (partial != null) {
             budget.release(partial.capacity());
             partial.release();

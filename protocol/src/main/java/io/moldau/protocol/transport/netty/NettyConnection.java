@@ -67,6 +67,10 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         this.budget = options.budget();
         this.handler = handler;
         this.decoder = new FrameDecoder(options.maxFrameBytes(), budget, channel.alloc(), this::deliver);
+        if (options.tls() == null) {
+            channel.config()
+                    .setRecvByteBufAllocator(new ReadBuffers(channel.config().getRecvByteBufAllocator(), decoder));
+        }
     }
 
     /**

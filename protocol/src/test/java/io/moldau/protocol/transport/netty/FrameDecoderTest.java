@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -72,6 +73,44 @@ class FrameDecoderTest {
         }
         assertThat(budget.held).isZero();
         assertThat(decoder.isReceiving()).isFalse();
+    }
+
+    @Test
+    void aLargeResponseIsReadInPlace() throws Exception {
+        byte[] sent = new byte[3 << 20];
+        new Random(1).nextBytes(sent);
+        ByteBuf socket = Unpooled.wrappedBuffer(sent);
+        decoder.limit(sent.length, FrameBudget.UNLIMITED);
+        budget.held = sent.length; // take() returns it
+
+        feed(Unpooled.buffer().writeInt(sent.length).writeBytes(socket, 10));
+
+        Objects.requireNonNull(decoder.lendRoom()).release(); // a read that found nothing
+        for (ByteBuf room = decoder.lendRoom(); room != null; room = decoder.lendRoom()) {
+            feed(room.writeBytes(socket, 50_000));
+        }
+        assertThat(socket.readableBytes()).isLessThan(64 * 1024);
+        feed(socket);
+
+        assertThat(frames).containsExactly(sent);
+        decoder.close();
+    }
+
+    @Test
+    void theBufferOfAResponseIsReusedOnlyAfterItsLastSliceIsReleased() {
+        ResponseBuffers buffers = new ResponseBuffers(ByteBufAllocator.DEFAULT);
+        ByteBuf first = buffers.allocate(2_000_000).writeLong(1);
+        ByteBuf slice = first.retainedSlice();
+        first.release();
+        ByteBuf second = buffers.allocate(2_000_000).writeLong(2);
+        assertThat(slice.getLong(0)).isEqualTo(1);
+
+        slice.release();
+        ByteBuf third = buffers.allocate(2_000_100);
+        buffers.clear();
+        assertThat(List.of(second.getLong(0), third.getLong(0))).containsExactly(2L, 1L);
+        second.release();
+        third.release();
     }
 
     @Test
