@@ -148,6 +148,10 @@
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.3.1</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>4.3.1</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId><version>4.3.1</version></artifactItem>
+                <!-- These three let the same jars run a broker, for bench/quorum-cost.sh. -->
+                <artifactItem><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.2.0</version></artifactItem>
+                <artifactItem><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>0.22.0</version></artifactItem>
+                <artifactItem><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>4.3.1</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>4.3.1</version></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>4.3.1</version></artifactItem>

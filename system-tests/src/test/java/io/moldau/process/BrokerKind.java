@@ -8,7 +8,7 @@ import java.util.List;
 public enum BrokerKind {
     KAFKA(true) {
         @Override
-        JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
+        public JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
             List<String> options = new ArrayList<>(jvmOptions);
             options.add(Log4j.option(directory));
             return JavaProcess.start(
@@ -22,7 +22,7 @@ public enum BrokerKind {
     },
     MOLDAU(false) {
         @Override
-        JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
+        public JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
             List<String> options = new ArrayList<>(jvmOptions);
             options.addAll(List.of(
                     "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
@@ -58,5 +58,6 @@ public enum BrokerKind {
         return needsZooKeeper;
     }
 
-    abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
+    /** Starts a broker, with its output in {@code directory}, and does not wait for it. */
+    public abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
 }

@@ -27,6 +27,9 @@ final class ClassArchive {
     /** An option of a JVM that does not record, as it ends too late for others to profit from it. */
     static final String USE_ONLY = "-Dmoldau.archive=use";
 
+    /** A benchmark of starts turns archives off, as only some of its programs would have one. */
+    private static final boolean ENABLED = !Boolean.getBoolean("moldau.without.archives");
+
     private final Path archive;
     private final Path recording;
     private final boolean isRecording;
@@ -53,6 +56,7 @@ final class ClassArchive {
      */
     static @Nullable ClassArchive of(String program, String classPath, List<String> jvmOptions) {
         if (!PROGRAMS.contains(program)
+                || !ENABLED
                 || Stream.of(classPath.split(File.pathSeparator, -1))
                         .anyMatch(entry -> Files.isDirectory(Path.of(entry)))) {
             return null;

@@ -100,6 +100,10 @@ public final class ZooKeeperProcess implements AutoCloseable {
         process = launch();
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     public int port() {
         return port;
     }

@@ -1,5 +1,6 @@
 package io.moldau.cli.process;
 
+import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
 import io.moldau.cli.LogSetup;
@@ -11,17 +12,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code moldau dev}: a working cluster in one process, of one broker or several. */
-@Command(description = "Runs a broker, or several, with their own ZooKeeper, for trying things out on this machine.")
+@Command(
+        description =
+                "Runs a broker, or several, with their own ZooKeeper or quorum, for trying things out on this machine.")
 public final class Dev implements Callable<Integer> {
 
     /** More brokers would be slower and demonstrate nothing new. */
@@ -52,6 +62,11 @@ public final class Dev implements Callable<Integer> {
     @Option(names = "--secure", description = "With TLS, SCRAM and ACLs; writes the properties that a client needs")
     private boolean secure;
 
+    @Option(
+            names = "--quorum",
+            description = "Without ZooKeeper: the first three brokers keep the metadata in a Raft log")
+    private boolean quorum;
+
     private @Nullable DevSecurity security;
     private final Console console;
     private final BrokerLauncher launcher;
@@ -79,9 +94,53 @@ public final class Dev implements Callable<Integer> {
             throw new Failure("the data in " + data + " belongs to a secured cluster: add --secure, or delete "
                     + securityFiles + " to open it to every client");
         }
+        checkStore();
         security = secure ? new DevSecurity(securityFiles) : null;
         return new BrokerRun(console, launcher, LogSetup.Audience.DEV)
-                .start(config(0, ""), this::startAll, (all, startUp) -> announce(all, startUp));
+                .start(
+                        config(0, ""),
+                        quorum ? this::startTogether : this::startAll,
+                        (all, startUp) -> announce(all, startUp));
+    }
+
+    private void checkStore() {
+        if (quorum && port == 0) {
+            throw new Failure("--quorum needs a port other than 0: the voters must know each other's addresses");
+        } else if (quorum && Files.exists(Path.of(data, "logs-zookeeper"))) {
+            throw new Failure("the data in " + data
+                    + " belongs to a cluster with ZooKeeper: leave out --quorum, or choose another --data");
+        } else if (!quorum && Files.exists(Path.of(data, "logs", QuorumLog.NAME))) {
+            throw new Failure("the data in " + data + " belongs to a cluster without ZooKeeper: add --quorum");
+        }
+    }
+
+    /** Each voter waits for the others, so the first failure ends the wait for all. */
+    private List<RunningBroker> startTogether(BrokerLauncher starter) throws IOException {
+        CompletionService<RunningBroker> starts = new ExecutorCompletionService<>(task -> {
+            Thread thread = new Thread(task, "start");
+            thread.setDaemon(true);
+            thread.start();
+        });
+        for (int id = 0; id < brokers; id++) {
+            BrokerConfig config = config(id, "");
+            Future<?> unused = starts.submit(() -> starter.start(config));
+        }
+        List<RunningBroker> running = new ArrayList<>();
+        try {
+            while (running.size() < brokers) {
+                running.add(starts.take().get());
+            }
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Failure("interrupted while the brokers start", e);
+        }
+        running.sort(Comparator.comparingInt(RunningBroker::id));
+        if (security != null) {
+            security.writeClientFile(running.get(0));
+        }
+        return running;
     }
 
     /** The first broker starts the ZooKeeper that all of them use. */
@@ -92,7 +151,8 @@ public final class Dev implements Callable<Integer> {
             RunningBroker broker = starter.start(config(id, zooKeeper));
             running.add(broker);
             if (id == 0 && security != null) {
-                security.onStarted(broker);
+                security.createUser(broker);
+                security.writeClientFile(broker);
             }
             zooKeeper = broker.zooKeeper();
         }
@@ -115,7 +175,13 @@ public final class Dev implements Callable<Integer> {
         if (security != null) {
             properties.putAll(security.brokerSettings());
         }
-        if (!zooKeeper.isEmpty()) {
+        if (quorum) {
+            properties.setProperty(
+                    "quorum.voters",
+                    IntStream.range(0, Math.min(brokers, REPLICAS))
+                            .mapToObj(voter -> voter + "@localhost:" + (port + voter))
+                            .collect(Collectors.joining(",")));
+        } else if (!zooKeeper.isEmpty()) {
             properties.setProperty("zookeeper.connect", zooKeeper);
         }
         return BrokerConfig.of(properties, overrides);

@@ -109,9 +109,12 @@ final class DevSecurity {
         return settings;
     }
 
-    /** Creates the super user, whose credentials the other brokers use as well, and writes the file for clients. */
-    void onStarted(RunningBroker first) throws IOException {
+    /** Creates the super user, whose credentials the other brokers use as well. A quorum does that by itself. */
+    void createUser(RunningBroker first) {
         ZooKeeperUsers.create(ZkAddress.parse(first.zooKeeper()), USER, password);
+    }
+
+    void writeClientFile(RunningBroker first) throws IOException {
         Files.writeString(
                 clientFile(),
                 "bootstrap.servers=" + first.advertised().get(0).hostAndPort() + "\n" + clientProperties());

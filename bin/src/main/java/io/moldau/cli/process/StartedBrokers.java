@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the brokers of this process, writes a pid file for each, and stops them. One thread starts; any thread may
- * stop.
+ * Starts the brokers of this process, writes a pid file for each, and stops them. Any thread may call.
  */
 final class StartedBrokers implements BrokerLauncher {
 

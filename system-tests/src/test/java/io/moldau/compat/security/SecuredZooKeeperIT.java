@@ -93,6 +93,27 @@ class SecuredZooKeeperIT {
         }
     }
 
+    @Test
+    void aMigrationFromAQuorumKeepsTheUsersAndProtectsTheirNodes() throws Exception {
+        int port = Ports.free();
+        try (BrokerProcess broker = withScram(zooKeeper.broker(MOLDAU, ""), port)) {
+            broker.with("quorum.voters", "1@" + broker.bootstrap()).with("super.users", "User:ANONYMOUS");
+            fill(broker.without("zookeeper.connect").start(), port);
+            broker.stop();
+            broker.with("zookeeper.connect", zooKeeper.secure("/migrated")).start();
+            eventually(() -> MoldauCommand.run(broker.bootstrap(), 0, "migrate", "--to", "zookeeper"));
+            broker.stop();
+            broker.without("quorum.voters").start();
+
+            logIn(port, USER, PASSWORD, false);
+            Map<String, Set<String>> acls = zooKeeper.acls("/migrated");
+            assertThat(acls.get("/delegation_token/tokens/*"))
+                    .containsExactly("sasl:kafka:cdrwa", "x509:CN=brokers:cdrwa");
+            assertThat(acls.get("/kafka-acl-extended/prefixed/Group/g"))
+                    .containsExactly("sasl:kafka:cdrwa", "world:anyone:r", "x509:CN=brokers:cdrwa");
+        }
+    }
+
     private static BrokerProcess withScram(BrokerProcess broker, int port) {
         return broker.with("listeners", "PLAINTEXT://" + broker.bootstrap() + ",SASL_PLAINTEXT://127.0.0.1:" + port)
                 .with("sasl.enabled.mechanisms", "SCRAM-SHA-256")
