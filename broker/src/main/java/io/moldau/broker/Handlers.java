@@ -192,7 +192,8 @@ record Handlers(
     }
 
     private List<ApiHandler<?>> ofQuorum() {
-        QuorumCalls calls = new QuorumCalls(ports.controllerLoop(), null, null);
+        QuorumCalls calls =
+                quorum.map(QuorumGraph::calls).orElseGet(() -> new QuorumCalls(ports.controllerLoop(), null, null));
         return List.of(
                 new DescribeQuorumHandler(calls, config.network().interBrokerListener(), ports.clock()),
                 new AlterQuorumHandler(calls),

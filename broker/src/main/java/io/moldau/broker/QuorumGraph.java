@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.RequestDispatcher;
+import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.api.security.RefusedApi;
@@ -18,6 +19,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.QuorumConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
+import io.moldau.controller.migration.MigratingStore;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Quorum;
 import io.moldau.controller.store.raft.QuorumContext;
@@ -54,6 +56,7 @@ final class QuorumGraph {
     private final BrokerUsers users;
     private final Listeners listeners;
     private final Quorum quorum;
+    private final MetadataStore store;
     private final ApiHandler<?> handler;
     private final SocketServer provisional;
     private final DirectoryLock lock;
@@ -77,6 +80,14 @@ final class QuorumGraph {
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
         this.quorum = new Quorum(
                 context(config, ports, new QuorumChannels(dialer, () -> clusterId)), MicroRaftConsensus::new);
+        this.store = config.usesZooKeeper()
+                ? new MigratingStore(
+                        ports.store(),
+                        quorum.store(),
+                        ports.controllerLoop(),
+                        ports.clock(),
+                        config.quorum().sessionTimeoutMs())
+                : quorum.store();
         this.handler = new InterBrokerOnly<>(
                 new QuorumSendHandler(quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId),
                 config.network());
@@ -148,6 +159,16 @@ final class QuorumGraph {
         return quorum;
     }
 
+    /** The quorum's store; with ZooKeeper as well, whichever of the two has the state of the cluster. */
+    MetadataStore store() {
+        return store;
+    }
+
+    QuorumCalls calls() {
+        return new QuorumCalls(
+                ports.controllerLoop(), quorum.admin(), store instanceof MigratingStore both ? both.migrator() : null);
+    }
+
     /** For the broker's server. */
     ApiHandler<?> handler() {
         return handler;
@@ -156,7 +177,7 @@ final class QuorumGraph {
     /**
      * The store answers, and the log directories belong to its cluster: makes sure that it knows the brokers' users.
      */
-    CompletableFuture<Void> onIdentified(String id, MetadataStore store, BrokerLifecycle membership) {
+    CompletableFuture<Void> onIdentified(String id, BrokerLifecycle membership) {
         clusterId = id;
         return SecurityGraph.read(users.feeds(store), membership);
     }

@@ -6,7 +6,6 @@ import io.moldau.controller.membership.BrokerIds;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.store.MeasuredStore;
-import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.runtime.Loop;
 import java.util.Optional;
@@ -30,7 +29,8 @@ final class Startup {
     private Startup(BrokerConfig config, BrokerPorts ports, Optional<QuorumGraph> quorum, Consumer<Broker> created) {
         this.quorum = quorum;
         this.config = config;
-        this.ports = ports.with(new MeasuredStore(store(config, ports, quorum), ports.clock(), storeMetrics));
+        this.ports = ports.with(
+                new MeasuredStore(quorum.map(QuorumGraph::store).orElseGet(ports::store), ports.clock(), storeMetrics));
         this.created = created;
         this.membership = new BrokerLifecycle(this.ports.store(), ports.controllerLoop(), ports.random());
     }
@@ -46,13 +46,14 @@ final class Startup {
                         ports.controllerLoop());
     }
 
-    private static MetadataStore store(BrokerConfig config, BrokerPorts ports, Optional<QuorumGraph> quorum) {
-        return config.usesZooKeeper()
-                ? ports.store()
-                : quorum.orElseThrow().quorum().store();
+    private boolean hasBothStores() {
+        return quorum.isPresent() && config.usesZooKeeper();
     }
 
     private CompletableFuture<Broker> start() {
+        if (!hasBothStores()) {
+            membership.listenToMigrations(ports.exit());
+        }
         CompletableFuture<Broker> started =
                 clusterId().thenCompose(this::identify).thenCompose(Broker::open);
         // A broker that has started keeps trying instead.
@@ -73,7 +74,10 @@ final class Startup {
 
     private String timeoutMessage(int timeoutMs) {
         String after = " does not answer within " + timeoutMs + " ms: ";
-        if (!config.usesZooKeeper()) {
+        if (hasBothStores()) {
+            return "the store with the state of the cluster" + after
+                    + "start ZooKeeper and a majority of quorum.voters; a new cluster needs either zookeeper.connect or quorum.voters, not both";
+        } else if (!config.usesZooKeeper()) {
             return "the quorum" + after + "start a majority of quorum.voters, or all of them for a new cluster";
         }
         return config.zooKeeper().embedded()
@@ -94,7 +98,7 @@ final class Startup {
                             return id;
                         })))
                 .thenCompose(id -> StartupSteps.ifPresent(
-                                quorum, graph -> graph.onIdentified(clusterId, ports.store(), membership))
+                                quorum, graph -> graph.onIdentified(clusterId, membership))
                         .thenCompose(done -> create(id, clusterId)));
     }
 

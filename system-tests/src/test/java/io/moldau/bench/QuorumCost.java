@@ -1,7 +1,6 @@
 package io.moldau.bench;
 
 import io.moldau.bench.ThreeBrokers.Mode;
-import io.moldau.chaos.input.ResidentMemory;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
 import java.io.IOException;

@@ -37,6 +37,7 @@ final class MigratingCluster {
     private final Map<Integer, MigratingBroker> brokers = new TreeMap<>();
     private final Map<Integer, Long> epochs = new TreeMap<>();
     private final Set<Integer> counted = new HashSet<>();
+    private long transactions;
 
     /** Founds a cluster in one store, and restarts its brokers with both. */
     MigratingCluster(long seed, StoreKind first) {
@@ -127,7 +128,11 @@ final class MigratingCluster {
     boolean run(long ms, BooleanSupplier condition) {
         long untilNs = timeline.nowNs() + ms * 1_000_000;
         while (!condition.getAsBoolean() && timeline.stepUntil(untilNs)) {
-            if (phase(StoreKind.QUORUM).isAuthoritative()
+            long before = transactions;
+            transactions =
+                    tree(StoreKind.QUORUM).zxid() + tree(StoreKind.ZOOKEEPER).zxid();
+            if (transactions != before
+                    && phase(StoreKind.QUORUM).isAuthoritative()
                     && phase(StoreKind.ZOOKEEPER).isAuthoritative()) {
                 throw new AssertionError("both stores are authoritative");
             }

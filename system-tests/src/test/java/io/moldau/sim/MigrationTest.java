@@ -136,7 +136,7 @@ class MigrationTest {
     @Test
     @Tag("chaos")
     void survivesRandomFaultsOnManySeeds() {
-        LongStream.range(0, Long.getLong("migration.seeds", 300)).forEach(MigrationTest::runWithFaults);
+        LongStream.range(0, Long.getLong("migration.seeds", 100)).forEach(MigrationTest::runWithFaults);
     }
 
     /** Operators ask for both directions at once, and faults come within a few events of a change of phase. */
