@@ -97,8 +97,7 @@ final class Startup {
                             identity.claim(id, clusterId);
                             return id;
                         })))
-                .thenCompose(id -> StartupSteps.ifPresent(
-                                quorum, graph -> graph.onIdentified(clusterId, membership))
+                .thenCompose(id -> StartupSteps.ifPresent(quorum, graph -> graph.onIdentified(clusterId, membership))
                         .thenCompose(done -> create(id, clusterId)));
     }
 
