@@ -1,6 +1,5 @@
 package io.moldau.broker.log;
 
-import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -70,13 +69,7 @@ public final class Log {
     public void assignTopicId(Uuid id) {
         context.requireWritable();
         topicId = id;
-        inDirectory(
-                "writing the topic id of",
-                (disk, directory) -> {
-                    PartitionMetadataFile.write(disk, directory, id);
-                    return id;
-                },
-                written -> {});
+        durability.writeTopicId(id);
     }
 
     public long logStartOffset() {
