@@ -56,6 +56,7 @@ public final class MicroRaftConsensus implements Consensus {
     private final EngineClock clock;
     private final RaftNodeImpl node;
     private final Shortcuts shortcuts;
+    private final Elections elections;
     private final List<Runnable> reads = new ArrayList<>();
     private boolean reading;
     private Reported reported = new Reported(false, 0, 0);
@@ -83,6 +84,7 @@ public final class MicroRaftConsensus implements Consensus {
                 .setClock(clock)
                 .build();
         this.shortcuts = new Shortcuts(node, tasks, clock);
+        this.elections = new Elections(node);
         node.start();
     }
 
@@ -187,8 +189,11 @@ public final class MicroRaftConsensus implements Consensus {
     }
 
     private void handle(RaftMessage message) {
-        node.handle(message);
-        tasks.execute(() -> shortcuts.onHandled(message));
+        elections.handle(message);
+        tasks.execute(() -> {
+            elections.onHandled(message);
+            shortcuts.onHandled(message);
+        });
     }
 
     @Override
@@ -243,6 +248,9 @@ public final class MicroRaftConsensus implements Consensus {
     private final class Sender implements Transport {
         @Override
         public void send(RaftEndpoint to, RaftMessage message) {
+            if (to.equals(Model.ABSENT_VOTER)) {
+                return;
+            }
             byte[] bytes = MessageCodec.encode(message);
             tasks.send(() -> listener.send(Model.member(to), bytes));
             shortcuts.onSent(to, message);

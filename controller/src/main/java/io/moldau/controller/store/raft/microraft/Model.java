@@ -5,21 +5,53 @@ import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.impl.DefaultRaftModelFactory;
+import io.microraft.model.impl.groupop.DefaultUpdateRaftGroupMembersOpOrBuilder;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
+import io.moldau.config.HostPort;
 import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.Members;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.protocol.wire.WireReader;
 import io.moldau.protocol.wire.WireWriter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Converts between our members and log entries and MicroRaft's. */
 final class Model {
-    static final RaftModelFactory FACTORY = new DefaultRaftModelFactory();
+    static final RaftModelFactory FACTORY = new DefaultRaftModelFactory() {
+        @Override
+        public UpdateRaftGroupMembersOp.UpdateRaftGroupMembersOpBuilder createUpdateRaftGroupMembersOpBuilder() {
+            return new MembershipChangeBuilder();
+        }
+    };
     static final String GROUP = "metadata";
+
+    /**
+     * A voter that only MicroRaft knows, and that never answers. With four or six voters MicroRaft commits on half of
+     * them (Flexible Paxos). That loses entries, because a candidate with an uncommitted membership change can win with
+     * the other half. This voter makes the number odd, and a majority of five is a majority of the real four.
+     */
+    static final RaftEndpoint ABSENT_VOTER = endpoint(new Member(-1, Uuid.ZERO, new HostPort("absent", 1)));
+
+    /** Adds or removes the {@link #ABSENT_VOTER} with each change. */
+    private static final class MembershipChangeBuilder extends DefaultUpdateRaftGroupMembersOpOrBuilder {
+        @Override
+        public UpdateRaftGroupMembersOp build() {
+            UpdateRaftGroupMembersOp change = super.build();
+            RaftGroupMembersView view = view(members(0, change.getMembers(), change.getVotingMembers()));
+            return new DefaultUpdateRaftGroupMembersOpOrBuilder()
+                    .setMembers(view.getMembers())
+                    .setVotingMembers(view.getVotingMembers())
+                    .setEndpoint(change.getEndpoint())
+                    .setMode(change.getMode())
+                    .build();
+        }
+    }
 
     private record MemberEndpoint(Member member) implements RaftEndpoint {
         @Override
@@ -45,7 +77,10 @@ final class Model {
     static Members members(long index, Collection<RaftEndpoint> all, Collection<RaftEndpoint> voters) {
         return new Members(
                 index,
-                voters.stream().map(Model::member).toList(),
+                voters.stream()
+                        .filter(voter -> !voter.equals(ABSENT_VOTER))
+                        .map(Model::member)
+                        .toList(),
                 all.stream()
                         .filter(each -> !voters.contains(each))
                         .map(Model::member)
@@ -57,10 +92,15 @@ final class Model {
     }
 
     static RaftGroupMembersView view(Members members) {
+        List<RaftEndpoint> voters = new ArrayList<>(endpoints(members.voters()));
+        if (voters.size() % 2 == 0 && voters.size() > 2) {
+            voters.add(ABSENT_VOTER);
+        }
         return FACTORY.createRaftGroupMembersViewBuilder()
                 .setLogIndex(members.index())
-                .setMembers(endpoints(members.all()))
-                .setVotingMembers(endpoints(members.voters()))
+                .setMembers(Stream.concat(voters.stream(), endpoints(members.learners()).stream())
+                        .toList())
+                .setVotingMembers(voters)
                 .build();
     }
 

@@ -5,6 +5,7 @@ import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
+import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
@@ -106,11 +107,25 @@ final class Shortcuts {
         }
         if (message instanceof PreVoteRequest) {
             onReachable(from);
+        } else if (message instanceof AppendEntriesFailureResponse failure
+                && failure.getExpectedNextIndex() == follower.nextIndex() + 1) {
+            probeFurtherBack(from, follower);
         } else if (message instanceof AppendEntriesSuccessResponse
                 && (follower.nextIndex() <= state.log().lastLogOrSnapshotIndex()
                         || toldCommitIndex.getOrDefault(from.getId(), 0L) < state.commitIndex())) {
             // MicroRaft leaves what has happened during a round of reads to the next heartbeat.
             node.sendAppendEntriesRequest(from);
+        }
+    }
+
+    /** MicroRaft looks for the end of a follower's log with one round trip for each entry. This doubles the step. */
+    private void probeFurtherBack(RaftEndpoint member, FollowerState follower) {
+        long missing = state.log().lastLogOrSnapshotIndex() - follower.nextIndex();
+        long lowest = Math.max(follower.matchIndex(), state.log().snapshotIndex()) + 1;
+        long nextIndex = Math.max(lowest, follower.nextIndex() - missing);
+        if (nextIndex < follower.nextIndex()) {
+            follower.nextIndex(nextIndex);
+            onReachable(member);
         }
     }
 
