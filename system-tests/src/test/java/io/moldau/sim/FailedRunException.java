@@ -1,27 +1,46 @@
 package io.moldau.sim;
 
+import io.moldau.sim.check.BrokenRuleError;
+import io.moldau.sim.runtime.DefectException;
 import io.moldau.sim.runtime.Timeline;
+import java.util.Optional;
 
 /** A failed run: the broken rule, and how to repeat the run. */
-final class FailedRunException extends RuntimeException {
+public final class FailedRunException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final String summary;
 
-    FailedRunException(long seed, String schedule, Timeline timeline, Throwable cause) {
-        super("""
+    public FailedRunException(Class<?> test, long seed, String schedule, Timeline timeline, Throwable cause) {
+        super(
+                """
                 seed %d failed after %d events: %s
-                repeat it: mvn -pl system-tests -am verify -Dtest=SimulationTest -Dsim.seed=%d
+                repeat it: mvn -pl system-tests -am verify -Dtest=%s -Dsim.seed=%d
                 settings and schedule:
                 %s
                 last events:
-                %s""".formatted(seed, timeline.steps(), cause, seed, schedule, String.join("\n", timeline.story())), cause);
+                %s""".formatted(
+                                seed,
+                                timeline.steps(),
+                                cause,
+                                test.getSimpleName(),
+                                seed,
+                                schedule,
+                                String.join("\n", timeline.story())),
+                cause);
         this.summary = "seed " + seed + ": " + cause.getMessage();
     }
 
+    /** The rule that the run has broken; empty if it has failed in another way. */
+    public Optional<BrokenRuleError> brokenRule() {
+        // A rule that is broken on a loop ends the run as a defect of that loop.
+        Throwable root = getCause() instanceof DefectException defect ? defect.getCause() : getCause();
+        return root instanceof BrokenRuleError broken ? Optional.of(broken) : Optional.empty();
+    }
+
     /** The seed and the failure in one line. */
-    String summary() {
+    public String summary() {
         return summary;
     }
 }

@@ -19,7 +19,6 @@ import io.moldau.sim.plant.Plant;
 import io.moldau.sim.plant.ReadsUncommitted;
 import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
-import io.moldau.sim.runtime.DefectException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
@@ -158,10 +157,7 @@ class PlantedBugsTest {
             simulation.run();
             return null;
         } catch (FailedRunException e) {
-            Throwable cause = e.getCause();
-            // A rule that is broken on a client's loop ends the run as a defect of that loop.
-            Throwable root = cause instanceof DefectException ? cause.getCause() : cause;
-            return root instanceof BrokenRuleError broken ? broken : null;
+            return e.brokenRule().orElse(null);
         }
     }
 }

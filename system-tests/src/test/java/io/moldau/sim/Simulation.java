@@ -134,7 +134,7 @@ final class Simulation {
                 checkClients();
             }
         } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(seed, variant + "\n" + schedule, world.timeline(), e);
+            throw new FailedRunException(SimulationTest.class, seed, variant + "\n" + schedule, world.timeline(), e);
         }
     }
 

@@ -258,20 +258,13 @@ public final class World {
 
     /** Runs all events of the next {@code ms} of virtual time. */
     public void runFor(long ms) {
-        long untilNs = timeline.nowNs() + ms * 1_000_000;
-        boolean more = true;
-        while (more) {
-            more = timeline.stepUntil(untilNs);
-        }
+        timeline.runUntil(() -> false, ms);
     }
 
     /** Runs until the condition holds; fails if it does not within {@code limitMs} of virtual time. */
     public void runUntil(BooleanSupplier condition, long limitMs, Object what) {
-        long untilNs = timeline.nowNs() + limitMs * 1_000_000;
-        while (!condition.getAsBoolean()) {
-            if (!timeline.stepUntil(untilNs)) {
-                throw new AssertionError("not within " + limitMs + " ms: " + what);
-            }
+        if (!timeline.runUntil(condition, limitMs)) {
+            throw new AssertionError("not within " + limitMs + " ms: " + what);
         }
     }
 

@@ -21,7 +21,16 @@ public enum Rule {
     NO_FALSE_DAMAGE("a broker considers offsets damaged although no fault has damaged them"),
     RECORDS_IN_ORDER("a consumer skipped records or returned records twice"),
     READ_COMMITTED("a read_committed consumer returned another record than the next committed one"),
-    HISTORY("the writes and reads of the clients contradict each other");
+    HISTORY("the writes and reads of the clients contradict each other"),
+
+    // The quorum: the first four are those of Figure 3 of the Raft paper.
+    ELECTION_SAFETY("two members lead in one term"),
+    LOG_MATCHING("two logs have an entry with the same index and term, and differ up to it"),
+    LEADER_COMPLETENESS("a leader lacks an entry that was committed in an earlier term"),
+    STATE_MACHINE_SAFETY("two members have applied different commands up to one index"),
+    ONE_VOTE("a member has voted for two candidates in one term"),
+    COMMITTED_ON_MAJORITY("an entry is committed before a majority of the voters has it on disk"),
+    LINEARIZABLE("the requests to the metadata store are not linearizable");
 
     private final String words;
 

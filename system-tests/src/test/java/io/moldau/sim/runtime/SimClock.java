@@ -12,6 +12,7 @@ public final class SimClock implements Clock {
     private final Timeline timeline;
     private final double rate;
     private long wallOffsetMs;
+    private long skippedNs;
 
     public SimClock(Timeline timeline) {
         this.timeline = timeline;
@@ -25,7 +26,7 @@ public final class SimClock implements Clock {
 
     @Override
     public long nanos() {
-        return (long) (timeline.nowNs() * rate);
+        return skippedNs + (long) (timeline.nowNs() * rate);
     }
 
     @Override
@@ -37,6 +38,11 @@ public final class SimClock implements Clock {
     /** Moves the wall clock forwards or backwards. */
     public void jump(long ms) {
         wallOffsetMs += ms;
+    }
+
+    /** Moves both clocks forwards, while no timer runs earlier. */
+    public void skip(long ms) {
+        skippedNs += ms * 1_000_000;
     }
 
     /** The virtual time in which this clock advances by {@code ms}. */

@@ -101,6 +101,22 @@ public final class Timeline {
         add(delayNs, null, null, action);
     }
 
+    /** The same for an event that is too frequent for the story. */
+    public void afterUntraced(long delayNs, Runnable action) {
+        add(delayNs, null, null, action);
+    }
+
+    /** Runs events until the condition holds; false if it does not within {@code limitMs}. */
+    public boolean runUntil(BooleanSupplier condition, long limitMs) {
+        long untilNs = nowNs + limitMs * 1_000_000;
+        while (!condition.getAsBoolean()) {
+            if (!stepUntil(untilNs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Whether the running code may access the state of a loop. */
     boolean isOn(SimLoop loop) {
         return observing || (current != null && current.loop == loop);

@@ -4,7 +4,6 @@ import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
-import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteResponse;
@@ -55,7 +54,7 @@ final class Elections {
             // The sender refuses every pre-vote until this member has caught up with its term.
             node.toFollower(message.getTerm());
             node.runPreVote();
-        } else if (message instanceof PreVoteRequest && !isVoter() && state.preCandidateState() == null) {
+        } else if (!isVoter() && state.preCandidateState() == null) {
             // MicroRaft leaves the election to a sole remaining voter, which may lack the removal of this member.
             node.runPreVote();
         }
