@@ -189,7 +189,9 @@ public final class MicroRaftConsensus implements Consensus {
     }
 
     private void handle(RaftMessage message) {
-        elections.handle(message);
+        if (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader()) {
+return; // of a leader that has resigned: MicroRaft throws if it knows no other one
+} elections.handle(message);
         tasks.execute(() -> {
             elections.onHandled(message);
             shortcuts.onHandled(message);
