@@ -4,6 +4,7 @@ import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.query.SqlEngine;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.raft.Consensus;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -12,6 +13,7 @@ import io.moldau.protocol.transport.Transport;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
  * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
  * @param quorumThread writes the log of the quorum, and nothing else
+ * @param engines starts the Raft engine of a member of the quorum
  * @param givenStore reports on {@code controllerLoop}; null without ZooKeeper: the broker builds the quorum's store
  * @param disks one per log directory
  * @param hostName the machine's name, advertised where a listener names no host; called on a background thread, and may
@@ -46,6 +49,7 @@ public record BrokerPorts(
         Background background,
         Background jobThreads,
         Background quorumThread,
+        Function<Consensus.Setup, Consensus> engines,
         Transport transport,
         SecurityPort security,
         SqlEngine sql,
@@ -74,6 +78,7 @@ public record BrokerPorts(
                 background,
                 jobThreads,
                 quorumThread,
+                engines,
                 transport,
                 security,
                 sql,

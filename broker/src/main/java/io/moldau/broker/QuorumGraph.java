@@ -24,7 +24,6 @@ import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Quorum;
 import io.moldau.controller.store.raft.QuorumContext;
 import io.moldau.controller.store.raft.QuorumNetwork;
-import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
@@ -79,7 +78,7 @@ final class QuorumGraph {
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
         this.quorum = new Quorum(
-                context(config, ports, new QuorumChannels(dialer, () -> clusterId)), MicroRaftConsensus::new);
+                context(config, ports, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
         this.store = config.usesZooKeeper()
                 ? new MigratingStore(
                         ports.store(),

@@ -17,6 +17,11 @@ interface Fault {
     /** Repairs the fault, unless it ends by itself. */
     void end(World world);
 
+    /** The nearest fault for brokers that form a quorum, and have no ZooKeeper to lose. */
+    default Fault onQuorum() {
+        return this;
+    }
+
     /** A broker process is killed, and later started again. */
     record Kill(int broker) implements Fault {
         @Override
@@ -137,9 +142,11 @@ interface Fault {
     record DiskLoss(int broker, int disk) implements Fault {
         @Override
         public void begin(World world) {
-            if (world.lostWrites().mayLose(broker)) {
-                world.broker(broker).crash();
-                world.broker(broker).loseDisk(disk);
+            SimNode node = world.broker(broker);
+            if (world.lostWrites().mayLose(broker)
+                    && (node.disk(disk) != node.disk() || world.quorum().admitsLossOf(broker))) {
+                node.crash();
+                node.loseDisk(disk);
             }
         }
 
@@ -228,6 +235,10 @@ interface Fault {
 
     /** All connections between two hosts break. */
     record Reset(String a, String b) implements Fault {
+        static Reset toNext(int broker) {
+            return new Reset("b" + broker, "b" + (broker % Simulation.BROKERS + 1));
+        }
+
         @Override
         public void begin(World world) {
             world.network().reset(a, b);
@@ -239,6 +250,11 @@ interface Fault {
 
     /** The link between a broker's machine and the metadata store is cut, in one direction or both. */
     record StoreCut(int broker, Reachability way) implements Fault {
+        @Override
+        public Fault onQuorum() {
+            return new Isolation(broker);
+        }
+
         @Override
         public void begin(World world) {
             world.zooKeeper().cut(world.broker(broker).host(), way);
@@ -252,6 +268,11 @@ interface Fault {
 
     /** A broker's connection to the metadata store breaks, with requests and responses in flight. */
     record StoreReset(int broker) implements Fault {
+        @Override
+        public Fault onQuorum() {
+            return Reset.toNext(broker);
+        }
+
         @Override
         public void begin(World world) {
             world.zooKeeper().breakConnection(world.broker(broker).host());
@@ -269,6 +290,11 @@ interface Fault {
      */
     record LostRead(int broker) implements Fault {
         @Override
+        public Fault onQuorum() {
+            return Reset.toNext(broker);
+        }
+
+        @Override
         public void begin(World world) {
             world.zooKeeper().breakAtNextWatch(world.broker(broker).host());
         }
@@ -281,6 +307,11 @@ interface Fault {
 
     /** The response to a broker's next metadata store transaction is lost, and at the end another one. */
     record LostAnswer(int broker) implements Fault {
+        @Override
+        public Fault onQuorum() {
+            return Reset.toNext(broker);
+        }
+
         @Override
         public void begin(World world) {
             world.zooKeeper().loseNextAnswer(world.broker(broker).host());
@@ -295,6 +326,11 @@ interface Fault {
     /** A broker's ZooKeeper session expires. */
     record Expiry(int broker) implements Fault {
         @Override
+        public Fault onQuorum() {
+            return new Pause(broker);
+        }
+
+        @Override
         public void begin(World world) {
             world.zooKeeper().expire(world.broker(broker).host());
         }
@@ -306,6 +342,11 @@ interface Fault {
     /** The metadata store has no quorum. */
     record StoreOutage() implements Fault {
         @Override
+        public Fault onQuorum() {
+            return new QuorumOutage();
+        }
+
+        @Override
         public void begin(World world) {
             world.zooKeeper().stop();
         }
@@ -313,6 +354,19 @@ interface Fault {
         @Override
         public void end(World world) {
             world.zooKeeper().start();
+        }
+    }
+
+    /** No broker reaches another. */
+    record QuorumOutage() implements Fault {
+        @Override
+        public void begin(World world) {
+            world.brokers().forEach(node -> new Isolation(node.id()).begin(world));
+        }
+
+        @Override
+        public void end(World world) {
+            world.brokers().forEach(node -> new Isolation(node.id()).end(world));
         }
     }
 

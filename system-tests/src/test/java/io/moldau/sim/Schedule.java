@@ -99,6 +99,14 @@ record Schedule(List<Entry> entries) {
         return new Schedule(entries.subList(0, Math.min(count, entries.size())));
     }
 
+    /** See {@link Fault#onQuorum}. */
+    Schedule onQuorum() {
+        return new Schedule(entries.stream()
+                .map(entry ->
+                        new Entry(entry.beginMs(), entry.endMs(), entry.fault().onQuorum()))
+                .toList());
+    }
+
     /** The end of the last fault, from the start of the schedule. */
     long lengthMs() {
         return entries.stream().mapToLong(Entry::endMs).max().orElse(0);

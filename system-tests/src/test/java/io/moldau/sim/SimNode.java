@@ -93,6 +93,9 @@ public final class SimNode {
         this.clock = new SimClock(world.timeline());
         this.settings = new HashMap<>(SETTINGS);
         this.settings.putAll(settings);
+        if (settings.containsKey("quorum.voters")) {
+            this.settings.remove("zookeeper.connect");
+        }
         this.disks = Stream.of(this.settings.getOrDefault("log.dirs", "").split(","))
                 .map(directory -> new SimDisk("b" + id + ":" + directory, clock))
                 .toList();
@@ -170,8 +173,10 @@ public final class SimNode {
                 .mapToObj(number -> started.loop("loop" + number))
                 .toList();
         BrokerConfig config = BrokerConfig.of(settings);
-        SimStore connected = world.zooKeeper()
-                .connect(host(), controllerLoop, config.zooKeeper().sessionTimeoutMs());
+        SimStore connected = !config.usesZooKeeper()
+                ? null
+                : world.zooKeeper()
+                        .connect(host(), controllerLoop, config.zooKeeper().sessionTimeoutMs());
         store = connected;
         BrokerPorts ports = new BrokerPorts(
                 clock,
@@ -182,6 +187,7 @@ public final class SimNode {
                 started.background(),
                 started.background(),
                 started.background(),
+                world.quorum()::newEngine,
                 world.network().transport(host(), started, loops),
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
                 SqlEngine.DISABLED,

@@ -3,6 +3,7 @@ package io.moldau.sim;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.txn.TransactionCoordinatorKind;
 import io.moldau.chaos.history.Checker;
+import io.moldau.controller.migration.StoreKind;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Variant.Activity;
 import io.moldau.sim.check.CommittedTransactions;
@@ -52,7 +53,7 @@ final class Simulation {
     private final long seed;
     private final Variant variant;
     private final World world;
-    private final Schedule schedule;
+
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimCommitter> committers = new ArrayList<>();
     private final List<SimReader> readers = new ArrayList<>();
@@ -63,6 +64,8 @@ final class Simulation {
     private @Nullable CommittedTransactions committed;
     private final Map<String, String> settings = new HashMap<>();
     private boolean stranded;
+    private Schedule schedule;
+    private StoreKind store = StoreKind.ZOOKEEPER;
 
     Simulation(long seed) {
         this(seed, Integer.MAX_VALUE);
@@ -90,6 +93,13 @@ final class Simulation {
 
     private static Variant variant(long seed) {
         return Variant.draw(seed, new SplittableRandom(-seed));
+    }
+
+    /** Lets the brokers form a quorum, in the place of ZooKeeper. */
+    Simulation onQuorum() {
+        store = StoreKind.QUORUM;
+        schedule = schedule.onQuorum();
+        return this;
     }
 
     /** Plants a bug in the run. */
@@ -134,7 +144,8 @@ final class Simulation {
                 checkClients();
             }
         } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(SimulationTest.class, seed, variant + "\n" + schedule, world.timeline(), e);
+            throw new FailedRunException(
+                    SimulationTest.class, seed, "on " + store + ", " + variant + "\n" + schedule, world.timeline(), e);
         }
     }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <li>{@code -Dsim.minutes=60} runs seeds for an hour, from {@code -Dsim.from} on
  * <li>{@code -Dsim.seed=42} runs one seed again; {@code -Dsim.faults=3} with the first three faults of its schedule
  * only, {@code -Dsim.log=INFO} with the logs of the brokers
+ *   <li>every fifth seed runs on a quorum, without ZooKeeper; with {@code -Dsim.quorum.every=1} all do
  * </ul>
  */
 @ExtendWith(QuietLog.class)
@@ -32,6 +33,7 @@ class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
     private static final long FROM = Long.getLong("sim.from", 1);
+    private static final int ONE_QUORUM_IN = Integer.getInteger("sim.quorum.every", 5);
     private static final long MINUTES = Long.getLong("sim.minutes", 0);
     private static final int MAX_FAULTS = Integer.getInteger("sim.faults", Integer.MAX_VALUE);
 
@@ -39,10 +41,15 @@ class SimulationTest {
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
         Long seed = Long.getLong("sim.seed");
         if (seed != null) {
-            new Simulation(seed, MAX_FAULTS).run();
+            simulation(seed).run();
         } else {
             runMany();
         }
+    }
+
+    private static Simulation simulation(long seed) {
+        Simulation simulation = new Simulation(seed, MAX_FAULTS);
+        return seed % ONE_QUORUM_IN == 0 ? simulation.onQuorum() : simulation;
     }
 
     private static void runMany() throws InterruptedException, ExecutionException {
@@ -60,7 +67,7 @@ class SimulationTest {
                 for (long seed = next.getAndIncrement();
                         MINUTES > 0 ? System.nanoTime() < endNs : seed < FROM + SEEDS;
                         seed = next.getAndIncrement()) {
-                    Simulation simulation = new Simulation(seed, MAX_FAULTS);
+                    Simulation simulation = simulation(seed);
                     try {
                         simulation.run();
                     } catch (FailedRunException e) {

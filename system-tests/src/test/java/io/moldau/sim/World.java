@@ -60,6 +60,7 @@ public final class World {
     private final Timeline timeline;
     private final SimNetwork network;
     private final SimZooKeeper zooKeeper;
+    private final SimQuorum quorum;
     private final StoreView store;
     private final LostWrites lostWrites;
     private final Invariants invariants;
@@ -76,6 +77,7 @@ public final class World {
         this.timeline = new Timeline(new SplittableRandom(seed));
         this.network = new SimNetwork(timeline);
         this.zooKeeper = new SimZooKeeper(new StoreSchedule(timeline), new SimClock(timeline));
+        this.quorum = new SimQuorum(zooKeeper.tree());
         this.store = new StoreView(zooKeeper.tree());
         this.lostWrites = new LostWrites(store);
         this.invariants = new Invariants(zooKeeper.tree(), lostWrites::isTainted);
@@ -98,6 +100,10 @@ public final class World {
     /** The ensemble that all brokers share. */
     public SimZooKeeper zooKeeper() {
         return zooKeeper;
+    }
+
+    SimQuorum quorum() {
+        return quorum;
     }
 
     ReplicaView replicas() {

@@ -16,6 +16,7 @@ import io.moldau.config.HostPort;
 import io.moldau.config.QueryConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.ZooKeeperConfig;
+import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
@@ -148,6 +149,7 @@ final class LocalBroker implements RunningBroker {
                 loops.background(),
                 loops.jobThreads(),
                 loops.quorumThread(),
+                setup -> new MicroRaftConsensus(setup), // a method reference would load the engine in every broker
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
                 SystemSecurity.INSTANCE,
                 H2Engine.of(QueryConfig.of(config.settings())),

@@ -49,7 +49,7 @@ public final class SimDisk implements Disk {
     private final Directory root = new Directory();
     private final List<Fault> faults = new ArrayList<>();
     private long freeBytes = CAPACITY_BYTES;
-    private boolean locked;
+    private final Set<String> locks = new HashSet<>();
     private int changesLeft = NEVER;
     private BooleanSupplier mayDie = () -> true;
     private boolean fatal;
@@ -91,7 +91,7 @@ public final class SimDisk implements Disk {
 
     /** The process that used the disk has ended; the page cache remains. */
     public void processDied() {
-        locked = false;
+        locks.clear();
         failed = false;
         unforced.clear();
         cancelDeath();
@@ -127,7 +127,7 @@ public final class SimDisk implements Disk {
     public void replace() {
         root.entries().clear();
         root.sync();
-        locked = false;
+        locks.clear();
         heal();
     }
 
@@ -283,12 +283,12 @@ public final class SimDisk implements Disk {
 
     @Override
     public DirectoryLock lock(String path) throws IOException {
-        if (locked) {
+        if (locks.contains(path)) {
             throw new DirectoryLockedException(name + " is in use by another process, which holds " + path);
         }
         findOrCreate(path);
-        locked = true;
-        return () -> locked = false;
+        locks.add(path);
+        return () -> locks.remove(path);
     }
 
     Clock clock() {
