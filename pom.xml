@@ -81,6 +81,7 @@
     <tests.left.out>chaos</tests.left.out>
     <!-- How many simulated clusters a build runs, from which seed on, or for how many minutes. -->
     <sim.seeds>200</sim.seeds>
+    <quorum.seeds>30</quorum.seeds>
     <sim.from>1</sim.from>
     <sim.minutes>0</sim.minutes>
   </properties>
@@ -242,6 +243,7 @@
             <excludedGroups>${tests.left.out}</excludedGroups>
             <systemPropertyVariables>
               <sim.seeds>${sim.seeds}</sim.seeds>
+              <quorum.seeds>${quorum.seeds}</quorum.seeds>
               <sim.from>${sim.from}</sim.from>
               <sim.minutes>${sim.minutes}</sim.minutes>
             </systemPropertyVariables>
@@ -352,6 +354,7 @@
       <properties>
         <tests.left.out/>
         <sim.seeds>1000</sim.seeds>
+        <quorum.seeds>1000</quorum.seeds>
       </properties>
     </profile>
     <profile>

@@ -4,7 +4,6 @@ import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.raft.CommittedTree;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -22,16 +21,12 @@ final class SimQuorum {
         this.committed = new CommittedTree(tree);
     }
 
-    /** These settings, for brokers 1 to {@code count} as the voters of a quorum. */
-    static Map<String, String> settings(int count, Map<String, String> others) {
-        Map<String, String> settings = new HashMap<>(others);
-        settings.put(
-                "quorum.voters",
-                IntStream.rangeClosed(1, count)
-                        .mapToObj(id -> id + "@b" + id + ":" + SimNode.PORT)
-                        .collect(Collectors.joining(",")));
-        settings.put("moldau.quorum.snapshot.entries", "30");
-        return settings;
+    /** The settings of brokers 1 to {@code count} as the voters of a quorum. */
+    static Map<String, String> settings(int count) {
+        String voters = IntStream.rangeClosed(1, count)
+                .mapToObj(id -> id + "@b" + id + ":" + SimNode.PORT)
+                .collect(Collectors.joining(","));
+        return Map.of("quorum.voters", voters, "moldau.quorum.snapshot.entries", "30");
     }
 
     Consensus newEngine(Consensus.Setup setup) {

@@ -3,7 +3,6 @@ package io.moldau.sim;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.txn.TransactionCoordinatorKind;
 import io.moldau.chaos.history.Checker;
-import io.moldau.controller.migration.StoreKind;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Variant.Activity;
 import io.moldau.sim.check.CommittedTransactions;
@@ -65,7 +64,6 @@ final class Simulation {
     private final Map<String, String> settings = new HashMap<>();
     private boolean stranded;
     private Schedule schedule;
-    private StoreKind store = StoreKind.ZOOKEEPER;
 
     Simulation(long seed) {
         this(seed, Integer.MAX_VALUE);
@@ -97,7 +95,7 @@ final class Simulation {
 
     /** Lets the brokers form a quorum, in the place of ZooKeeper. */
     Simulation onQuorum() {
-        store = StoreKind.QUORUM;
+        settings.putAll(SimQuorum.settings(BROKERS));
         schedule = schedule.onQuorum();
         return this;
     }
@@ -145,7 +143,7 @@ final class Simulation {
             }
         } catch (RuntimeException | AssertionError e) {
             throw new FailedRunException(
-                    SimulationTest.class, seed, "on " + store + ", " + variant + "\n" + schedule, world.timeline(), e);
+                    SimulationTest.class, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
         }
     }
 

@@ -47,7 +47,6 @@ final class QuorumFaults {
     private static final int HOUR_MS = 3_600_000;
     private static final int MAX_DISK_CHANGES = 12;
     private static final double MAX_MESSAGE_FAULT_RATE = 0.4;
-    private static final Runnable NO_REPAIR = () -> {};
 
     private final QuorumWorld world;
     private final RandomGenerator chance;
@@ -153,7 +152,7 @@ final class QuorumFaults {
                 deposeLeaders(count - 1);
             }
         });
-        return NO_REPAIR;
+        return () -> {};
     }
 
     private Runnable cut(BiPredicate<QuorumNode, QuorumNode> isCut) {
@@ -176,13 +175,13 @@ final class QuorumFaults {
 
     private Runnable suspect(QuorumNode suspect) {
         world.nodes().stream().filter(node -> node != suspect).forEach(node -> node.suspect(suspect));
-        return NO_REPAIR;
+        return () -> {};
     }
 
     private Runnable jump(SimClock clock) {
         clock.jump(chance.nextInt(-HOUR_MS, HOUR_MS));
         clock.skip(anyLengthMs());
-        return NO_REPAIR;
+        return () -> {};
     }
 
     /** The quorum may refuse the request, or leave it half done. */
@@ -190,7 +189,7 @@ final class QuorumFaults {
         anyNode().call(quorum -> {
             var unused = change.apply(quorum.admin());
         });
-        return NO_REPAIR;
+        return () -> {};
     }
 
     private int anyLengthMs() {

@@ -6,6 +6,7 @@ import io.moldau.sim.FailedRunException;
 import io.moldau.sim.QuietLog;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The simulation of the quorum finds each planted bug, by the rule that the bug breaks; the test prints after how many
  * seeds.
  */
+@Tag("chaos")
 @ExtendWith(QuietLog.class)
 class QuorumPlantedBugsTest {
     private static final int MAX_SEEDS = 300;

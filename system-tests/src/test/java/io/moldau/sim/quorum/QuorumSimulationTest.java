@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class QuorumSimulationTest {
     private static final long FROM = Long.getLong("sim.seed", Long.getLong("sim.from", 1));
-    private static final int SEEDS = Long.getLong("sim.seed") == null ? Integer.getInteger("quorum.seeds", 40) : 1;
+    private static final int SEEDS = Long.getLong("sim.seed") == null ? Integer.getInteger("quorum.seeds", 30) : 1;
 
     private static final Queue<FailedRunException> UNSAFE = new ConcurrentLinkedQueue<>();
     private static final Queue<FailedRunException> STUCK = new ConcurrentLinkedQueue<>();

@@ -8,6 +8,7 @@ import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.transport.Transport;
@@ -190,8 +191,9 @@ public final class MicroRaftConsensus implements Consensus {
 
     private void handle(RaftMessage message) {
         if (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader()) {
-return; // of a leader that has resigned: MicroRaft throws if it knows no other one
-} elections.handle(message);
+            return; // of a leader that has resigned: MicroRaft throws if it knows no other one
+        }
+        elections.handle(message);
         tasks.execute(() -> {
             elections.onHandled(message);
             shortcuts.onHandled(message);
