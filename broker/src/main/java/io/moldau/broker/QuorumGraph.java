@@ -77,8 +77,7 @@ final class QuorumGraph {
                 ConnectionOptions.defaults(),
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
-        this.quorum = new Quorum(
-                context(config, ports, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
+        this.quorum = new Quorum(context(config, ports, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
         this.store = config.usesZooKeeper()
                 ? new MigratingStore(
                         ports.store(),

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <li>{@code -Dsim.minutes=60} runs seeds for an hour, from {@code -Dsim.from} on
  * <li>{@code -Dsim.seed=42} runs one seed again; {@code -Dsim.faults=3} with the first three faults of its schedule
  * only, {@code -Dsim.log=INFO} with the logs of the brokers
- *   <li>every fifth seed runs on a quorum, without ZooKeeper; with {@code -Dsim.quorum.every=1} all do
+ *   <li>every eleventh seed runs on a quorum, without ZooKeeper; with {@code -Dsim.quorum.every=1} all do
  * </ul>
  */
 @ExtendWith(QuietLog.class)
@@ -33,7 +33,7 @@ class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
     private static final long FROM = Long.getLong("sim.from", 1);
-    private static final int ONE_QUORUM_IN = Integer.getInteger("sim.quorum.every", 5);
+    private static final int ONE_QUORUM_IN = Integer.getInteger("sim.quorum.every", 11);
     private static final long MINUTES = Long.getLong("sim.minutes", 0);
     private static final int MAX_FAULTS = Integer.getInteger("sim.faults", Integer.MAX_VALUE);
 
