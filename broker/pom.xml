@@ -20,6 +20,7 @@
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId></dependency>
     <dependency><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -59,6 +59,9 @@ public interface Admin extends AutoCloseable {
     /** The cluster's rules and invariants; usable until this client is closed. */
     RuleAdmin rules();
 
+    /** The cluster's background work; usable until this client is closed. */
+    JobAdmin jobs();
+
     /** The cluster's delegation tokens; usable until this client is closed. */
     TokenAdmin tokens();
 

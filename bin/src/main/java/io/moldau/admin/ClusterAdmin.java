@@ -214,6 +214,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public JobAdmin jobs() {
+        return new ClusterJobs(router);
+    }
+
+    @Override
     public UserAdmin users() {
         return new ClusterUsers(router);
     }

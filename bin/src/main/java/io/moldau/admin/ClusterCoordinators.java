@@ -2,8 +2,6 @@ package io.moldau.admin;
 
 import io.moldau.admin.CoordinatorDescription.CheckpointDescription;
 import io.moldau.admin.CoordinatorDescription.RecoveryDescription;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeCoordinatorsRequest;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse;
 import io.moldau.protocol.message.DescribeCoordinatorsResponse.CoordinatorRecovery;
@@ -11,7 +9,6 @@ import io.moldau.protocol.message.DescribeCoordinatorsResponse.CoordinatorReplic
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** {@link CoordinatorAdmin} over an API of Moldau's own: sends the request to every broker that supports it. */
@@ -47,15 +44,7 @@ final class ClusterCoordinators implements CoordinatorAdmin {
                                     .map(replica -> description(replica, broker))
                                     .toList();
                         })
-                .exceptionally(ClusterCoordinators::nothingIfUnknown);
-    }
-
-    private static List<CoordinatorDescription> nothingIfUnknown(Throwable failure) {
-        Throwable reason = Futures.unwrap(failure);
-        if (reason instanceof ApiException refused && refused.error() == ErrorCode.UNSUPPORTED_VERSION) {
-            return List.of();
-        }
-        throw new CompletionException(reason);
+                .exceptionally(Futures::nothingIfUnsupported);
     }
 
     private static CoordinatorDescription description(CoordinatorReplica replica, int broker) {

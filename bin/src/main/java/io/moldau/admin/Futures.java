@@ -1,5 +1,7 @@
 package io.moldau.admin;
 
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,15 @@ final class Futures {
             });
         }
         return joined;
+    }
+
+    /** An empty list if a broker lacks the API of a request; passes any other failure on. */
+    static <T> List<T> nothingIfUnsupported(Throwable failure) {
+        Throwable reason = unwrap(failure);
+        if (reason instanceof ApiException refused && refused.error() == ErrorCode.UNSUPPORTED_VERSION) {
+            return List.of();
+        }
+        throw new CompletionException(reason);
     }
 
     /** The failure of a future, without the wrapper that a dependent stage adds. */

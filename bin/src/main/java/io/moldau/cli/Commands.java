@@ -22,6 +22,9 @@ import io.moldau.cli.group.GroupDelete;
 import io.moldau.cli.group.GroupDescribe;
 import io.moldau.cli.group.GroupList;
 import io.moldau.cli.group.GroupReset;
+import io.moldau.cli.job.JobCancel;
+import io.moldau.cli.job.JobList;
+import io.moldau.cli.job.JobShow;
 import io.moldau.cli.kafka.KafkaAcls;
 import io.moldau.cli.kafka.KafkaBrokerApiVersions;
 import io.moldau.cli.kafka.KafkaCluster;
@@ -74,6 +77,8 @@ import io.moldau.cli.rules.RulesList;
 import io.moldau.cli.rules.RulesLoad;
 import io.moldau.cli.rules.RulesRemove;
 import io.moldau.cli.rules.RulesShow;
+import io.moldau.cli.records.TopicCount;
+import io.moldau.cli.records.TopicGrep;
 import io.moldau.cli.top.TerminalScreen;
 import io.moldau.cli.top.Top;
 import io.moldau.cli.topic.TopicAlter;
@@ -135,6 +140,11 @@ final class Commands {
                         "Say why each segment is still on disk, and when it goes",
                         c -> new TopicExplainRetention(c, admins))
                 .add("topic delete", "Delete topics with their records", c -> new TopicDelete(c, admins))
+                .add("topic grep", "Search a topic's records on the brokers", c -> new TopicGrep(c, admins))
+                .add("topic count", "Count a topic's records on the brokers", c -> new TopicCount(c, admins))
+                .add("job list", "List the background work of the brokers", c -> new JobList(c, admins))
+                .add("job show", "Show a job's tasks and attempts", c -> new JobShow(c, admins))
+                .add("job cancel", "Stop a job", c -> new JobCancel(c, admins))
                 .add(
                         "config get",
                         "List the settings of a topic or a broker, with their sources",

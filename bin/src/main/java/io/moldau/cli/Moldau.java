@@ -126,7 +126,7 @@ public final class Moldau {
             String explanation =
                     Explanation.of(failure).lines().map(Untrusted::visible).collect(Collectors.joining("\n"));
             console.err().println("moldau: " + explanation);
-            return FAILED;
+            return line.getCommandSpec().exitCodeOnExecutionException();
         }
     }
 

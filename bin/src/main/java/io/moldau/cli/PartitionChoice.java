@@ -41,7 +41,11 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
      * @throws Failure when the topic or a partition does not exist
      */
     public List<TopicPartition> find(Admin admin) {
-        TopicDescription found = TopicFinder.find(admin, topic);
+        return of(TopicFinder.find(admin, topic));
+    }
+
+    /** Like {@link #find}, for a topic that is already described. */
+    public List<TopicPartition> of(TopicDescription found) {
         List<Integer> all =
                 found.partitions().stream().map(PartitionDescription::partition).toList();
         for (int number : numbers) {

@@ -10,6 +10,7 @@ import io.moldau.admin.ConfigResource;
 import io.moldau.admin.CoordinatorAdmin;
 import io.moldau.admin.CoordinatorDescription;
 import io.moldau.admin.GroupAdmin;
+import io.moldau.admin.JobAdmin;
 import io.moldau.admin.LogAdmin;
 import io.moldau.admin.MetadataAdmin;
 import io.moldau.admin.NewTopic;
@@ -48,6 +49,7 @@ public final class FakeAdmin implements Admin {
     public final FakePartitions partitions = new FakePartitions(topics);
     public final FakeGroups groups = new FakeGroups();
     public final FakeTransactions transactions = new FakeTransactions();
+    public final FakeJobs jobs = new FakeJobs();
     public final FakeUsers users = new FakeUsers();
     public final FakeMetadataStore store = new FakeMetadataStore();
     public final FakeLogs logs = new FakeLogs();
@@ -162,6 +164,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public TokenAdmin tokens() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public JobAdmin jobs() {
+        return jobs;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.audit.AuditPorts;
 import io.moldau.broker.audit.Auditor;
+import io.moldau.broker.api.jobs.JobRelations;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
@@ -19,6 +20,7 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.partition.ReassignmentJobs;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.broker.replication.FetcherMetrics;
@@ -139,7 +141,8 @@ public final class Broker {
                 replication.replication(),
                 loop -> auditor.observer()
                         .and(groups.observer(loop))
-                        .and(transactions.coordinators().observer(loop)),
+                        .and(transactions.coordinators().observer(loop))
+.and(new ReassignmentJobs(jobs, loop, metadata::image)),
                 partition -> metadata.image().mayHave(partition));
         Distribution flushes = new Distribution();
         this.logs = new LogStore(
@@ -147,6 +150,7 @@ public final class Broker {
                 config.storage(),
                 new LogServices(
                         ports.background(),
+                        jobs,
                         ports.random(),
                         MAX_PRODUCERS_PER_PARTITION,
                         () -> configs.broker().get().storage().producerIdExpirationMs(),
@@ -175,6 +179,7 @@ public final class Broker {
                 clusterId,
                 config,
                 ports,
+                new JobGraph(id, jobs, ports, dialer),
                 partitions,
                 logs,
                 metadata,
@@ -214,6 +219,7 @@ public final class Broker {
         this.monitoring = Monitoring.of(id, clusterId, config, ports, parts);
         quorum.ifPresent(graph -> monitoring.metrics().addQuorum(graph.quorum()::view, ports.clock()));
         relations.register(parts, configs.topics(), monitoring.metrics());
+        relations.catalog().registerFixed(() -> JobRelations.sources(jobs));
     }
 
     /**

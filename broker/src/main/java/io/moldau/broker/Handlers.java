@@ -85,6 +85,7 @@ record Handlers(
         String clusterId,
         BrokerConfig config,
         BrokerPorts ports,
+        JobGraph jobs,
         Partitions partitions,
         LogStore logs,
         MetadataCache metadata,
@@ -104,6 +105,7 @@ record Handlers(
         AutoCreation creation = creation();
         return Stream.of(
                         ofRecords(),
+                        jobs.handlers(partitions, metadata, config.network()),
                         ofCluster(creation),
                         ofGroups(creation),
                         ofAcls(),

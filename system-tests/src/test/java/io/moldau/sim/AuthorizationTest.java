@@ -192,7 +192,7 @@ class AuthorizationTest {
         Map<ApiKey, List<Integer>> offered = offered(cluster);
         cluster.allowAllBut(Permission.CLUSTER_ACTION, Permission.CREATE_IN_CLUSTER);
         for (Row row : rows()) {
-            if (row.needed().contains("TOPIC") && row.api() != ApiKey.INIT_PRODUCER_ID) {
+            if (row.needed().contains("TOPIC") && row.api() != ApiKey.INIT_PRODUCER_ID && row.api() != ApiKey.SCAN) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
                 AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? new AuthorizingCluster(1) : cluster;
                 assertThat(asked.ask(row.api(), version, "also=u"))

@@ -6,23 +6,16 @@ import io.moldau.cli.Failure;
 import io.moldau.cli.Instants;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The position to which a group is reset. */
 public sealed interface ResetTarget {
-
-    /** The short form of a duration, besides that of ISO 8601. */
-    Pattern AGO = Pattern.compile("(\\d{1,9})([smhd])");
 
     /** The offset of this position in each partition, possibly outside of its log. */
     Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin);
@@ -115,12 +108,7 @@ public sealed interface ResetTarget {
 
     private static ResetTarget parseTime(String text, Instant now, ZoneId zone) {
         try {
-            Matcher ago = AGO.matcher(text);
-            if (ago.matches()) {
-                String iso = (ago.group(2).equals("d") ? "P" : "PT") + ago.group(1) + ago.group(2);
-                return new AtTime(now.minus(Duration.parse(iso.toUpperCase(Locale.ROOT))));
-            }
-            return new AtTime(text.startsWith("P") ? now.minus(Duration.parse(text)) : Instants.parse(text, zone));
+            return new AtTime(Instants.parse(text, now, zone));
         } catch (DateTimeException | ArithmeticException e) {
             throw new Failure(
                     "'" + text + "' is not beginning, end, current, an offset, a time such as 2026-11-01T10:00,"

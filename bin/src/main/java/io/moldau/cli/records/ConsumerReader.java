@@ -6,6 +6,7 @@ import io.moldau.consumer.ConsumerRecord;
 import io.moldau.consumer.Consumers;
 import io.moldau.consumer.fetch.OffsetAndTimestamp;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.record.LogRecord;
 import io.moldau.protocol.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -86,6 +87,17 @@ public final class ConsumerReader implements RecordReader {
                 record.timestampMs(),
                 record.key(),
                 record.value(),
+                record.headers().stream().map(ConsumerReader::header).toList());
+    }
+
+    static Incoming incoming(String topic, int partition, LogRecord record) {
+        return new Incoming(
+                topic,
+                partition,
+                record.offset(),
+                record.timestamp(),
+                bytes(record.key()),
+                bytes(record.value()),
                 record.headers().stream().map(ConsumerReader::header).toList());
     }
 

@@ -33,6 +33,7 @@ import io.moldau.protocol.message.JoinGroupRequest;
 import io.moldau.protocol.message.LeaveGroupRequest;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import io.moldau.protocol.message.OffsetDeleteRequest;
+import io.moldau.protocol.message.ScanRequest;
 import io.moldau.protocol.message.SyncGroupRequest;
 import io.moldau.protocol.message.TxnOffsetCommitRequest;
 import io.moldau.protocol.security.acl.ResourcePattern;
@@ -82,6 +83,12 @@ public final class ApiPermissions {
             case DESCRIBE_AUDIT -> requires(DESCRIBE_CLUSTER);
             case READ_REPLICA -> requires(CLUSTER_ACTION);
             case DESCRIBE_PRODUCERS -> inHandler(READ_TOPIC);
+
+            // Jobs
+            case SCAN -> requires(READ_TOPIC, ScanRequest::topic);
+            case PLAN_SCAN, SCAN_STEP -> requires(CLUSTER_ACTION);
+            case DESCRIBE_JOBS -> requires(DESCRIBE_CLUSTER);
+            case CANCEL_JOB -> requires(ALTER_CLUSTER);
 
             // Topics and settings
             case METADATA -> inHandler(DESCRIBE_TOPIC, CREATE_IN_CLUSTER, CREATE_TOPIC, DESCRIBE_CLUSTER);

@@ -26,6 +26,8 @@ final class BrokerRequests {
                     ALLOCATE_PRODUCER_IDS,
                     DESCRIBE_LOG_ENDS,
                     QUORUM_SEND,
+                    PLAN_SCAN,
+                    SCAN_STEP,
                     WRITE_TXN_MARKERS -> true;
             case ADD_PARTITIONS_TO_TXN -> version >= VERIFIES_SINCE;
             case FETCH -> FetchHandler.replicaId((FetchRequest) message) >= 0;

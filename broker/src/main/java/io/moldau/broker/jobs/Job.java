@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,17 +83,16 @@ public final class Job {
         return loop;
     }
 
-    void requestCancellation(String reason, Consumer<Optional<String>> refusal) {
+    /** Returns why the job was not cancelled, or nothing if it was. */
+    Optional<String> requestCancellation(String reason) {
         if (!isRunning()) {
-            refusal.accept(Optional.of(Jobs.ALREADY_ENDED));
-            return;
+            return Optional.of(Jobs.ALREADY_ENDED);
         }
-        cancellation.request(refused -> {
-            if (refused.isEmpty()) {
-                cancel(reason);
-            }
-            refusal.accept(refused);
-        });
+        if (cancellation.refusal().isEmpty()) {
+            cancel(reason);
+            cancellation.stop().run();
+        }
+        return cancellation.refusal();
     }
 
     /** Describes the job; costs time in proportion to its tasks. */
@@ -116,6 +114,7 @@ public final class Job {
                 .toList();
         Progress progress =
                 Progress.estimate(state, 0, done, total, jobs.clock().monotonicMs() - startMs);
-        return new JobStatus(id, kind, description, startWallMs, progress, message, tasks.size(), succeeded, shown);
+        return new JobStatus(
+                id, jobs.brokerId(), kind, description, startWallMs, progress, message, tasks.size(), succeeded, shown);
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
  */
 public record JobStatus(
         String id,
+        int brokerId,
         JobKind kind,
         String description,
         long startMs,

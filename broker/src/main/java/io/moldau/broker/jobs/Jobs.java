@@ -80,8 +80,10 @@ public final class Jobs {
                 boolean known = ended().anyMatch(status -> status.id().equals(id));
                 refusal.accept(Optional.of(known ? ALREADY_ENDED : "broker " + brokerId + " has no such job"));
             } else {
-                job.loop()
-                        .run(() -> job.requestCancellation(reason, refused -> loop.run(() -> refusal.accept(refused))));
+                job.loop().run(() -> {
+                    Optional<String> refused = job.requestCancellation(reason);
+                    loop.run(() -> refusal.accept(refused));
+                });
             }
         });
     }

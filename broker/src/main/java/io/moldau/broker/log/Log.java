@@ -7,6 +7,7 @@ import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.Segment;
+import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -242,6 +243,11 @@ public final class Log {
     /** The first offset of each segment, with the time of the segment's last append. */
     public List<TimestampedOffset> segmentStarts() {
         return reader.segmentStarts();
+    }
+
+    /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */
+    public List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
+        return reader.split(startOffset, endOffset, rangeBytes, maxRanges);
     }
 
     /** What the next round of retention does with each segment, and why. May wait for the disk. */

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +34,16 @@ import org.slf4j.LoggerFactory;
 public final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
+    /** Without a pause, the next round of the cleaner would start a cancelled cleaning again within seconds. */
+    private static final long PAUSE_AFTER_CANCEL_MS = 3_600_000;
+
     private final LogContext context;
     private final LogState state;
     private final BatchCursor cursor;
     private @Nullable LogCleaning currentCleaning;
     private boolean stopped;
     private boolean enabled;
+    private long pausedUntilMs = Long.MIN_VALUE;
 
     /** Completes when the last cleaning or repair that was begun has ended: their drafts have the same names. */
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
@@ -78,7 +83,7 @@ public final class LogCompaction {
                 || state.segments().size() < 2) {
             return null;
         }
-        if (!context.dir().isOnline()) {
+        if (!context.dir().isOnline() || context.clock().monotonicMs() < pausedUntilMs) {
             return null;
         }
         try {
@@ -142,6 +147,13 @@ public final class LogCompaction {
             damage = reason;
             state.integrity().suspectSealed();
             LOG.error("{} is not cleaned until a repair, and keeps all its records: {}", context.partition(), reason);
+        }
+
+        @Override
+        public void cancelled() {
+            LOG.info("{} is not cleaned for an hour: an operator has cancelled its compaction", context.partition());
+            pausedUntilMs = context.clock().monotonicMs() + PAUSE_AFTER_CANCEL_MS;
+            Objects.requireNonNull(currentCleaning).abort();
         }
 
         @Override

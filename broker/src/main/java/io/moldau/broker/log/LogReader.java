@@ -9,6 +9,7 @@ import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
+import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -220,6 +221,11 @@ final class LogReader {
         return Objects.requireNonNull(
                 search(() -> new Retention(rules, state.start(), state.highWatermark(), nowMs, segments.sizeInBytes())
                         .explain(segments, cursor)));
+    }
+
+    List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
+        return Objects.requireNonNull(
+                search(() -> SegmentRange.split(segments, cursor, startOffset, endOffset, rangeBytes, maxRanges)));
     }
 
     List<TimestampedOffset> segmentStarts() {

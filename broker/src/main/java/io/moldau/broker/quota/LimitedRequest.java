@@ -4,7 +4,9 @@ import io.moldau.config.QuotaType;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.ScanResponse;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** One request on a broker that has quotas. */
 final class LimitedRequest implements RequestQuotas {
@@ -98,6 +100,19 @@ final class LimitedRequest implements RequestQuotas {
     }
 
     @Override
+    public void addWork(long nanos) {
+        Quota request = applied.request();
+        if (request != null) {
+            request.take(nanos);
+        }
+    }
+
+    @Override
+    public boolean admitScan() {
+        return Stream.of(applied.fetch(), applied.request()).allMatch(quota -> quota == null || quota.delayMs() == 0);
+    }
+
+    @Override
     public boolean isLimitedMutation() {
         return STRICT_SINCE.containsKey(header.apiKey()) && quotas.has(QuotaType.CONTROLLER_MUTATION);
     }
@@ -133,6 +148,12 @@ final class LimitedRequest implements RequestQuotas {
             int delayMs = fetchRefusedMs > 0 ? fetchRefusedMs : fetch.take(response.size(version));
             connection.onFetchResponse(fetch, delayMs);
             delay(fetch, delayMs);
+        } else if (fetch != null && response instanceof ScanResponse scan) {
+            // Short delays let the client keep its scan alive; admitScan holds the results back until the debt is paid.
+            int bytes = scan.results().stream()
+                    .mapToInt(result -> result.matches().length)
+                    .sum();
+            delay(fetch, Math.min(fetch.take(bytes), quotas.windowMs()));
         }
         Quota mutation = applied.mutation();
         if (mutation != null && mutates) {

@@ -30,6 +30,14 @@ public interface RequestQuotas {
     /** Counts the time since {@link #startWork} against {@code request_percentage}. On the thread of that call. */
     default void endWork(long started) {}
 
+    /** Counts time that job threads have spent for the client against {@code request_percentage}. Any thread. */
+    default void addWork(long nanos) {}
+
+    /** Whether a scan may continue: its client is within its quotas of fetched bytes and of request time. */
+    default boolean admitScan() {
+        return true;
+    }
+
     /** How many bytes of records this fetch may return; 0 if it has to be answered at once, without partitions. */
     default int admitFetch() {
         return Integer.MAX_VALUE;

@@ -109,7 +109,7 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
 
     private LogContext context() throws IOException {
         var services = new LogServices(
-                scheduler.background(), new SplittableRandom(1), 100, () -> HANG_MS, micros -> {}, 1 << 20);
+                scheduler.background(), new Jobs(1, loop, scheduler.clock()), new SplittableRandom(1), 100, () -> HANG_MS, micros -> {}, 1 << 20);
         return new LogContext(PARTITION, new LogDir(disk, failure -> {}), loop, services, scheduler.clock());
     }
 

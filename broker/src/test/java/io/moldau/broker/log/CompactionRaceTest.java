@@ -2,6 +2,8 @@ package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.jobs.JobState;
+import io.moldau.broker.jobs.JobStatus;
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.protocol.api.TopicPartition;
@@ -66,6 +68,13 @@ class CompactionRaceTest {
                     .toList();
         }
 
+        JobStatus lastJob() {
+            List<JobStatus> jobs = new ArrayList<>();
+            fixture.jobs.describe(jobs::addAll);
+            fixture.scheduler.runReady();
+            return jobs.get(jobs.size() - 1);
+        }
+
         void finish() {
             fixture.scheduler.advance(60_000);
         }
@@ -82,6 +91,7 @@ class CompactionRaceTest {
             event.accept(story);
             story.finish();
             check.accept(story);
+            assertThat(story.lastJob().progress().state()).isNotEqualTo(JobState.RUNNING);
             assertThat(story.fixture.failures).isEmpty();
             if (over) {
                 assertThat(midway).as("some moments with a draft").isTrue();
@@ -90,6 +100,24 @@ class CompactionRaceTest {
             }
         }
         throw new AssertionError("the cleaning does not end");
+    }
+
+    @Test
+    void anOperatorCancelsTheJob() {
+        Story story = new Story();
+        story.fixture.scheduler.advanceUntil(() -> !story.drafts().isEmpty(), 60_000);
+        JobStatus running = story.lastJob();
+        assertThat(running.progress().percent()).isBetween(1, 99);
+        story.fixture.jobs.cancel(
+                running.id(), "by an operator", refusal -> assertThat(refusal).isEmpty());
+        story.finish();
+        assertThat(story.lastJob().message()).isEqualTo("by an operator");
+        assertThat(story.drafts()).isEmpty();
+        assertThat(story.log.compaction().firstDirtyOffset()).isZero();
+
+        story.fixture.scheduler.advance(3_600_000);
+        assertThat(story.lastJob().progress().state()).isEqualTo(JobState.SUCCEEDED);
+        assertThat(KeyedBatches.table(story.fixture, story.log)).isEqualTo(Story.tableOf(BATCHES));
     }
 
     @Test

@@ -102,7 +102,7 @@ public final class KeyedBatches {
     }
 
     /** A batch of {@code "key=value"}, and {@code "key"} for tombstones. */
-    static RecordBatch of(CompressionType codec, long timestamp, String... records) {
+    public static RecordBatch of(CompressionType codec, long timestamp, String... records) {
         return of(codec, timestamp, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_SEQUENCE, records);
     }
 

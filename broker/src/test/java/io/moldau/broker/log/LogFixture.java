@@ -1,5 +1,6 @@
 package io.moldau.broker.log;
 
+import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.disk.Disk;
@@ -35,6 +36,7 @@ final class LogFixture {
     final ManualScheduler scheduler = new ManualScheduler();
     final ManualLoop storeLoop = scheduler.loop("store");
     final ManualLoop loop = scheduler.loop("partition");
+    final Jobs jobs = new Jobs(1, storeLoop, scheduler.clock());
     final List<LogDirFailure> failures = new ArrayList<>();
     final Map<String, String> brokerKeys = new HashMap<>();
     final Map<String, String> topicKeys = new HashMap<>();
@@ -79,6 +81,7 @@ final class LogFixture {
     LogStore open() {
         var services = new LogServices(
                 scheduler.background(),
+                jobs,
                 new SplittableRandom(1),
                 maxProducers,
                 () -> brokerConfig().storage().producerIdExpirationMs(),

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.disk.Disk;
@@ -137,6 +138,7 @@ public final class PartitionFixture {
                 brokerConfig().storage(),
                 new LogServices(
                         scheduler.background(),
+                        new Jobs(1, scheduler.loop("jobs"), scheduler.clock()),
                         new SplittableRandom(1),
                         100,
                         () -> 86_400_000,

@@ -5,10 +5,10 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a stored batch with some of its records, for compaction. The caller {@link #open opens} the batch, iterates
- * over its records, {@link #keep keeps} some of them and {@link #write writes} the result. Offsets, leader epoch,
- * producer id and sequence numbers of the batch do not change: they describe the original records, not the remaining
- * ones.
+ * Rewrites a stored batch with some of its records, for compaction; a scan only selects records with it. The caller
+ * {@link #open opens} the batch, iterates over its records, {@link #keep keeps} some of them and {@link #write writes}
+ * the result. Offsets, leader epoch, producer id and sequence numbers of the batch do not change: they describe the
+ * original records, not the remaining ones.
  *
  * <p>The filter copies the bytes of records and decodes only the fields it needs. It does not change the original
  * batch. The creator of a filter closes it. Confined to one thread at a time.
@@ -95,6 +95,33 @@ public final class BatchFilter implements AutoCloseable {
         return cursor.hasKey() ? cursor.key() : null;
     }
 
+    /** Its timestamp as a consumer sees it. */
+    public long timestamp() {
+        return batch.timestampType() == TimestampType.LOG_APPEND_TIME
+                ? batch.maxTimestamp()
+                : batch.baseTimestamp() + cursor.timestampDelta();
+    }
+
+    /** The size of its key, value and headers with their lengths. */
+    public int fieldBytes() {
+        return cursor.fieldsLength();
+    }
+
+    /** Whether it has a key that passes the test. The batch must be in a heap buffer. */
+    public boolean keyMatches(FieldPredicate predicate) {
+        return cursor.keyMatches(predicate);
+    }
+
+    /** Like {@link #keyMatches}, for the value. */
+    public boolean valueMatches(FieldPredicate predicate) {
+        return cursor.valueMatches(predicate);
+    }
+
+    /** Like {@link #keyMatches}, for the key and the value of each header. */
+    public boolean anyHeaderMatches(FieldPredicate predicate) {
+        return cursor.anyHeaderMatches(predicate);
+    }
+
     /** Whether the record deletes its key. */
     public boolean isTombstone() {
         return !cursor.hasValue();
@@ -152,7 +179,7 @@ public final class BatchFilter implements AutoCloseable {
         return finish(compressed(bytes), attributes, baseTimestamp, maxTimestamp);
     }
 
-    private void copyRecord(long timestampDelta, GrowingBytes out) {
+    void copyRecord(long timestampDelta, GrowingBytes out) {
         int length = 1
                 + GrowingBytes.sizeOfVarlong(timestampDelta)
                 + GrowingBytes.sizeOfVarint(cursor.offsetDelta())
@@ -161,7 +188,9 @@ public final class BatchFilter implements AutoCloseable {
         out.write(cursor.attributes());
         out.writeVarlong(timestampDelta);
         out.writeVarint(cursor.offsetDelta());
-        out.write(records.slice(cursor.fieldsAt(), cursor.fieldsLength()));
+        out.ensureRoom(cursor.fieldsLength());
+        records.get(cursor.fieldsAt(), out.array(), out.size(), cursor.fieldsLength());
+        out.setSize(out.size() + cursor.fieldsLength());
     }
 
     private ByteBuffer compressed(GrowingBytes bytes) {

@@ -139,6 +139,29 @@ final class RecordCursor {
         return headers;
     }
 
+    boolean keyMatches(FieldPredicate predicate) {
+        return matches(predicate, keyAt, keyLength);
+    }
+
+    boolean valueMatches(FieldPredicate predicate) {
+        return matches(predicate, valueAt, valueLength);
+    }
+
+    boolean anyHeaderMatches(FieldPredicate predicate) {
+        boolean found = false;
+        at = headersAt;
+        while (at < recordEnd && !found) {
+            int length = nullableLength();
+            found = matches(predicate, skip(length), length);
+        }
+        at = recordEnd;
+        return found;
+    }
+
+    private boolean matches(FieldPredicate predicate, int start, int length) {
+        return length != NULL_LENGTH && predicate.test(buffer.array(), buffer.arrayOffset() + start, length);
+    }
+
     private int length() {
         int length = varint();
         if (length < 0 || length > recordEnd - at) {

@@ -23,6 +23,11 @@ public final class InterBrokerOnly<Q extends ApiMessage> extends GuardedHandler<
     }
 
     @Override
+    public boolean isPipelined() {
+        return guarded.isPipelined();
+    }
+
+    @Override
     public void handle(Request request, Q message) {
         if (!network.isBetweenBrokers(request.listener())) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);

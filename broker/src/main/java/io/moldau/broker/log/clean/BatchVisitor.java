@@ -4,7 +4,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 
 /** Receives the batches of one pass, in the order of their offsets. For one thread at a time. */
-interface BatchVisitor {
+public interface BatchVisitor {
 
     /**
      * Receives the next batch, whose checksum is valid.

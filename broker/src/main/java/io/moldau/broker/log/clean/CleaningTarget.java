@@ -25,4 +25,7 @@ public interface CleaningTarget {
 
     /** The cleaning has ended, successfully or not. */
     void ended();
+
+    /** An operator has cancelled the job: the log has to abort the cleaning. */
+    void cancelled();
 }

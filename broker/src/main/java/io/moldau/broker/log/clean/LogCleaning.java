@@ -38,6 +38,7 @@ public final class LogCleaning {
     private final TopicConfig config;
     private final CleanerLimits limits;
     private final CleaningSteps steps;
+    private final CleaningJob job;
     private final SegmentScanner scanner;
     private final CleanableRange range;
     private final long nowMs;
@@ -76,10 +77,11 @@ public final class LogCleaning {
         this.nowMs = nowMs;
         this.done = done;
         this.startNs = limits.clock().nanos();
+        this.job = new CleaningJob(context, segments, range, log::cancelled);
         this.steps = new CleaningSteps(context, limits, this::onStopped);
         int largestBytes = Math.max(limits.bufferBytes(), config.maxMessageBytes());
-        this.scanner =
-                new SegmentScanner(context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), this::onStopped);
+        this.scanner = new SegmentScanner(
+                context, steps, new ReadBuffer(limits.bufferBytes(), largestBytes), job::onRead, this::onStopped);
     }
 
     /** Nothing at or beyond it is read. */
@@ -139,6 +141,7 @@ public final class LogCleaning {
     }
 
     private void rewrite(KeyOffsets keys, long endOffset) {
+        job.startRewrite();
         keyMemoryShare = Math.min(1, (double) keys.size() * KeyOffsets.ENTRY_BYTES / limits.keyMemoryBytes());
         long deleteRetentionMs = config.compaction().deleteRetentionMs();
         var selection = new RecordSelection(keys, records, endOffset, log.lastBatches(), nowMs, deleteRetentionMs);
@@ -157,6 +160,7 @@ public final class LogCleaning {
                     bytesBefore,
                     bytesAfter);
             log.cleanedUpTo(endOffset);
+            job.succeed(bytesBefore, bytesAfter);
             end(true);
             return;
         }
@@ -224,6 +228,7 @@ public final class LogCleaning {
         try {
             log.replace(group, finished, config.segments());
         } catch (IOException e) {
+            job.stop(e);
             end(false);
             context.dir().fail("replacing cleaned segments of " + context.partition(), e);
             return;
@@ -237,6 +242,7 @@ public final class LogCleaning {
     }
 
     private void onStopped(@Nullable Throwable error) {
+        job.stop(error);
         end(false);
         if (error != null && (error instanceof CorruptSegmentException || context.isLostFile(error))) {
             if (!steps.isAborted()) {

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * Reads the batches of a segment's slice, whole and with their checksums checked, a bounded number of bytes at a time.
  * Blocks; for one thread at a time. Closing it closes the slice.
  */
-final class SegmentBatches implements AutoCloseable {
+public final class SegmentBatches implements AutoCloseable {
     private final String name;
     private final LogSlice slice;
     private final ReadBuffer readBuffer;
@@ -29,7 +29,7 @@ final class SegmentBatches implements AutoCloseable {
      * @param slice belongs to this object from now on
      * @param readBuffer must not be used elsewhere meanwhile
      */
-    SegmentBatches(String name, LogSlice slice, ReadBuffer readBuffer) {
+    public SegmentBatches(String name, LogSlice slice, ReadBuffer readBuffer) {
         this.name = name;
         this.slice = slice;
         this.readBuffer = readBuffer;
@@ -52,7 +52,7 @@ final class SegmentBatches implements AutoCloseable {
      * @return the bytes of the batches that were passed on
      * @throws CorruptSegmentException if a batch is damaged, or holds records that cannot be read
      */
-    int step(BatchVisitor visitor, int maxBytes) throws IOException {
+    public int step(BatchVisitor visitor, int maxBytes) throws IOException {
         int from = position;
         while (!isDone() && position - from < maxBytes) {
             ByteBuffer bytes = fill();

@@ -9,6 +9,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the batches of segments to a {@link BatchVisitor}, in steps of bounded size. Owned by the cleaning. */
@@ -20,6 +21,7 @@ final class SegmentScanner {
     private final LogContext context;
     private final CleaningSteps steps;
     private final ReadBuffer buffer;
+    private final LongConsumer onRead;
     private final Consumer<Throwable> onFailure;
     private final BatchCursor cursor = new BatchCursor(RecordBatch.HEADER_SIZE);
 
@@ -27,10 +29,16 @@ final class SegmentScanner {
     private @Nullable SegmentBatches currentBatches;
 
     /** @param onFailure receives the error, on the loop, if a segment cannot be opened or its first batch is damaged */
-    SegmentScanner(LogContext context, CleaningSteps steps, ReadBuffer buffer, Consumer<Throwable> onFailure) {
+    SegmentScanner(
+            LogContext context,
+            CleaningSteps steps,
+            ReadBuffer buffer,
+            LongConsumer onRead,
+            Consumer<Throwable> onFailure) {
         this.context = context;
         this.steps = steps;
         this.buffer = buffer;
+        this.onRead = onRead;
         this.onFailure = onFailure;
     }
 
@@ -63,13 +71,11 @@ final class SegmentScanner {
             BatchVisitor visitor,
             IntSupplier writtenBytes,
             Consumer<Boolean> then) {
+        int writtenBefore = writtenBytes.getAsInt();
         steps.run(
-                () -> {
-                    int before = writtenBytes.getAsInt();
-                    long read = batches.step(visitor, STEP_BYTES);
-                    return read + writtenBytes.getAsInt() - before;
-                },
-                ioBytes -> steps.pause(ioBytes, () -> {
+                () -> batches.step(visitor, STEP_BYTES),
+                read -> steps.pause((long) read + writtenBytes.getAsInt() - writtenBefore, () -> {
+                    onRead.accept(read);
                     if (batches.isDone()) {
                         close();
                         closeIdle(segment);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The outcomes of the transactions whose batches a pass reads (KIP-98). It receives the aborted transactions of each
  * segment, then the batches of that segment in the order of the log. For one thread at a time.
  */
-final class TransactionOutcomes {
+public final class TransactionOutcomes {
     private final PriorityQueue<AbortedTransaction> upcoming =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 
@@ -44,12 +44,12 @@ final class TransactionOutcomes {
     }
 
     /** Adds the aborted transactions that have records in the next segment; some may have been added before. */
-    void expect(List<AbortedTransaction> transactions) {
+    public void expect(List<AbortedTransaction> transactions) {
         upcoming.addAll(transactions);
     }
 
     /** Takes the next batch of records, and returns whether it was aborted. */
-    boolean isAborted(RecordBatch batch) {
+    public boolean isAborted(RecordBatch batch) {
         if (!batch.isTransactional()) {
             return false;
         }

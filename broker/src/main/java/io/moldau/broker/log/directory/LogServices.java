@@ -1,5 +1,6 @@
 package io.moldau.broker.log.directory;
 
+import io.moldau.broker.jobs.Jobs;
 import io.moldau.protocol.runtime.Background;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -7,6 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The services that all logs of a broker share.
+ * @param jobs lists recovery and compaction
  *
  * @param random for the jitter of segment ages; several loops use it, one after another, so it must be safe for that
  * @param maxProducers how many idempotent producers a partition remembers
@@ -16,6 +18,7 @@ import java.util.random.RandomGenerator;
  */
 public record LogServices(
         Background background,
+        Jobs jobs,
         RandomGenerator random,
         int maxProducers,
         LongSupplier producerExpirationMs,

@@ -1,5 +1,9 @@
 package io.moldau.broker.log.store;
 
+import io.moldau.broker.jobs.Attempt;
+import io.moldau.broker.jobs.Cancellation;
+import io.moldau.broker.jobs.Job;
+import io.moldau.broker.jobs.JobKind;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogLoader;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -48,6 +53,8 @@ final class StoreOpening {
     private final List<LogDir> unusable = new ArrayList<>();
     private final Map<TopicPartition, Log> logs = new HashMap<>();
     private final Map<TopicPartition, LogDir> unopened = new HashMap<>();
+
+    private final Map<DirectoryRun, Attempt> attempts = new HashMap<>();
 
     /** Loaders that still have logs to open. */
     private int busyLoaders;
@@ -106,13 +113,46 @@ final class StoreOpening {
             busyLoaders = runs.size() * threadsPerDirectory;
             advanceTo(new OpeningProgress(
                     0, runs.stream().mapToInt(run -> run.partitions().size()).sum()));
+            Job job = startJob();
             for (DirectoryRun run : runs) {
                 var waiting = new ArrayDeque<>(run.partitions());
                 for (int thread = 0; thread < threadsPerDirectory; thread++) {
-                    openNext(run, waiting, new LogLoader(), () -> done.accept(report(), null));
+                    openNext(run, waiting, new LogLoader(), () -> {
+                        endJob(job);
+                        done.accept(report(), null);
+                    });
                 }
             }
         });
+    }
+
+    private Job startJob() {
+        Job job = services.jobs()
+                .start(
+                        JobKind.RECOVERY,
+                        "the logs at startup",
+                        loop,
+                        Cancellation.refused(
+                                "a log that is not recovered may hold damaged records; stop the broker instead"));
+        runs.forEach(run -> attempts.put(
+                run, job.startTask(run.dir().name(), run.partitions().size())));
+        return job;
+    }
+
+    private void endJob(Job job) {
+        attempts.forEach((run, attempt) -> {
+            if (run.dir().isOnline()) {
+                attempt.succeed();
+            } else {
+                attempt.fail("the log directory is offline");
+            }
+        });
+        String result = logs.size() + " of " + progress.logs() + " logs are open";
+        if (logs.size() == progress.logs()) {
+            job.succeed(result);
+        } else {
+            job.fail(result);
+        }
     }
 
     private Claimed claim(String bootId) throws IOException {
@@ -191,6 +231,7 @@ final class StoreOpening {
                 run.dir().noteUnopenedLog();
             }
             advanceTo(new OpeningProgress(progress.opened() + 1, progress.logs()));
+            Objects.requireNonNull(attempts.get(run)).advanceBy(1);
             openNext(run, waiting, loader, done);
         });
     }

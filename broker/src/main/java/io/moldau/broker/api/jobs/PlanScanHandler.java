@@ -1,0 +1,38 @@
+package io.moldau.broker.api.jobs;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
+import io.moldau.broker.scan.ReplicaScanner;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.PlanScanRequest;
+
+/** Answers PlanScan: divides a partition into the tasks of a scan that another broker runs. */
+public final class PlanScanHandler implements ApiHandler<PlanScanRequest> {
+    private final ReplicaScanner scanner;
+
+    public PlanScanHandler(ReplicaScanner scanner) {
+        this.scanner = scanner;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.PLAN_SCAN;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, PlanScanRequest message) {
+        scanner.plan(message, request::respond);
+    }
+
+    @Override
+    public ApiMessage failure(PlanScanRequest message, ApiException error) {
+        return ReplicaScanner.planFailure(error);
+    }
+}

@@ -1,0 +1,33 @@
+package io.moldau.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.broker.log.segment.SegmentRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SegmentRangeTest {
+    @ParameterizedTest
+    @CsvSource({"100000, 100, 4", "5000, 100, 7", "5000, 2, 2", "5000, 1, 1"})
+    void rangesCoverTheOffsetsWithoutGaps(int rangeBytes, int maxRanges, int expected) {
+        LogFixture fixture = new LogFixture(new MemoryDisk("memory"))
+                .with("segment.bytes", 10_000)
+                .with("index.interval.bytes", 1);
+        fixture.open();
+        Log log = fixture.log();
+        for (int i = 0; i < 40; i++) {
+            fixture.append(log, Batches.ofSize(900, 0));
+        }
+        List<SegmentRange> ranges = new ArrayList<>();
+        fixture.run(() -> ranges.addAll(log.split(6, 39, rangeBytes, maxRanges)));
+        assertThat(ranges).hasSize(expected);
+        assertThat(ranges.stream().flatMapToLong(range -> LongStream.range(range.startOffset(), range.endOffset())))
+                .isEqualTo(LongStream.range(6, 39).boxed().toList());
+        assertThat(ranges.stream().mapToLong(SegmentRange::sizeInBytes).sum())
+                .isEqualTo(33L * Batches.ofSize(900, 0).sizeInBytes());
+    }
+}
