@@ -2,9 +2,9 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
+import io.moldau.broker.api.jobs.JobRelations;
 import io.moldau.broker.audit.AuditPorts;
 import io.moldau.broker.audit.Auditor;
-import io.moldau.broker.api.jobs.JobRelations;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
@@ -142,7 +142,7 @@ public final class Broker {
                 loop -> auditor.observer()
                         .and(groups.observer(loop))
                         .and(transactions.coordinators().observer(loop))
-.and(new ReassignmentJobs(jobs, loop, metadata::image)),
+                        .and(new ReassignmentJobs(jobs, loop, metadata::image)),
                 partition -> metadata.image().mayHave(partition));
         Distribution flushes = new Distribution();
         this.logs = new LogStore(

@@ -134,16 +134,19 @@ public final class ReplicaScanner {
         if (steps.get() >= MAX_STEPS) {
             throw new ApiException(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "the broker is busy with other scans");
         }
-        List<AbortedTransaction> aborted;
-        try (LogSlice ofStep = log.read(start, ScanStep.BYTES, stable, true)) {
-            aborted = log.abortedTransactions(start, ofStep);
-        }
-        // This slice ends with a whole batch, and stays readable if retention or compaction removes its segment.
-        LogSlice slice = log.read(start, Integer.MAX_VALUE, stable, true);
+        // The slice stays readable if retention or compaction removes its segment.
+        LogSlice slice = log.read(start, ScanStep.BYTES, stable, true);
         if (slice.isEmpty()) {
             done.accept(
                     ScanStepResponse.builder().nextOffset(request.endOffset()).build());
             return;
+        }
+        List<AbortedTransaction> aborted;
+        try {
+            aborted = log.abortedTransactions(start, slice);
+        } catch (RuntimeException e) {
+            slice.close();
+            throw e;
         }
         steps.incrementAndGet();
         jobThreads.run(
@@ -164,8 +167,7 @@ public final class ReplicaScanner {
                 Objects.requireNonNullElseGet(idleBuffers.poll(), () -> new ReadBuffer(BUFFER_BYTES, maxBatchBytes));
         try (BatchFilter records = new BatchFilter(maxBatchBytes)) {
             ScanStep step = new ScanStep(request, aborted, records);
-            new SegmentBatches("the segment with offset " + slice.baseOffset(), slice, buffer)
-                    .step(step, ScanStep.BYTES);
+            new SegmentBatches("the segment with offset " + slice.baseOffset(), slice, buffer).readWholeBatches(step);
             return step.response(clock.nanos() - startNs);
         } finally {
             idleBuffers.add(buffer);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * early, even within a batch, when it has enough matches or has done enough work. For one job thread; used once.
  */
 final class ScanStep implements BatchVisitor {
-    /** A step takes the batches that begin within this many bytes. */
+    /** A step reads at most this many bytes, or one larger batch. */
     static final int BYTES = 8 << 20;
 
     /** A step returns a larger match only if the request allows it. */
@@ -69,12 +69,12 @@ final class ScanStep implements BatchVisitor {
 
     /**
      * No checksum covers a base offset: only the following batch tells a damaged one from a gap that compaction has
-     * left. If this step would not see that batch, the next step begins here, and the log checks the gap.
+     * left. If this step may not see that batch, the next step begins here, and the log checks the gap.
      */
     private boolean isLastAfterGap(RecordBatch batch) {
         return scannedBytes > 0
                 && batch.baseOffset() > nextOffset
-                && (batch.nextOffset() >= request.endOffset() || scannedBytes + batch.sizeInBytes() >= BYTES);
+                && (batch.nextOffset() >= request.endOffset() || scannedBytes + batch.sizeInBytes() >= BYTES / 2);
     }
 
     private boolean countsWhole(RecordBatch batch) {

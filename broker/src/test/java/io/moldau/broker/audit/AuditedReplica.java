@@ -2,6 +2,7 @@ package io.moldau.broker.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogLoader;
@@ -109,7 +110,13 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
 
     private LogContext context() throws IOException {
         var services = new LogServices(
-                scheduler.background(), new Jobs(1, loop, scheduler.clock()), new SplittableRandom(1), 100, () -> HANG_MS, micros -> {}, 1 << 20);
+                scheduler.background(),
+                new Jobs(1, loop, scheduler.clock()),
+                new SplittableRandom(1),
+                100,
+                () -> HANG_MS,
+                micros -> {},
+                1 << 20);
         return new LogContext(PARTITION, new LogDir(disk, failure -> {}), loop, services, scheduler.clock());
     }
 

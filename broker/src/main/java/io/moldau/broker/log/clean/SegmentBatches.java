@@ -52,7 +52,16 @@ public final class SegmentBatches implements AutoCloseable {
      * @return the bytes of the batches that were passed on
      * @throws CorruptSegmentException if a batch is damaged, or holds records that cannot be read
      */
-    public int step(BatchVisitor visitor, int maxBytes) throws IOException {
+    int step(BatchVisitor visitor, int maxBytes) throws IOException {
+        return read(visitor, maxBytes, false);
+    }
+
+    /** Like {@link #step}, for all of a slice that may end within a batch other than its first. */
+    public void readWholeBatches(BatchVisitor visitor) throws IOException {
+        read(visitor, Integer.MAX_VALUE, true);
+    }
+
+    private int read(BatchVisitor visitor, int maxBytes, boolean mayEndWithinBatch) throws IOException {
         int from = position;
         while (!isDone() && position - from < maxBytes) {
             ByteBuffer bytes = fill();
@@ -68,11 +77,21 @@ public final class SegmentBatches implements AutoCloseable {
             } catch (InvalidBatchException e) {
                 throw damage(String.valueOf(e.getMessage()));
             }
-            if (position == start) {
+            boolean wasLastRead = start + bytes.limit() == slice.sizeInBytes();
+            if (mayEndWithinBatch
+                    && position > 0
+                    && (wasLastRead || (position == start && reachesBeyondSlice(bytes)))) {
+                ended = true;
+            } else if (position == start) {
                 makeRoom(bytes);
             }
         }
         return position - from;
+    }
+
+    private boolean reachesBeyondSlice(ByteBuffer header) {
+        return (long) RecordBatch.LENGTH_OVERHEAD + header.getInt(RecordBatch.LENGTH_AT)
+                > slice.sizeInBytes() - position;
     }
 
     private ByteBuffer fill() throws IOException {
@@ -105,7 +124,7 @@ public final class SegmentBatches implements AutoCloseable {
         }
         RecordBatch header = new RecordBatch().wrap(bytes, bytes.position());
         long size = (long) RecordBatch.LENGTH_OVERHEAD + header.length();
-        if (size > slice.sizeInBytes() - position) {
+        if (reachesBeyondSlice(bytes)) {
             throw damage("a batch reaches beyond the end of the file");
         }
         if (size > readBuffer.trustedBytes() && checksum(bytes, (int) size) != header.crc()) {
