@@ -76,7 +76,7 @@ final class ScanReplicas {
         }
         if (unsupported.containsAll(state.replicas())) {
             throw new ApiException(
-                    ErrorCode.UNSUPPORTED_VERSION,
+                    ErrorCode.REPLICA_NOT_AVAILABLE,
                     name(partition)
                             + " has replicas only on brokers that cannot scan, such as Apache Kafka: use moldau consume");
         }
