@@ -62,7 +62,7 @@ public interface Consensus {
 
     /**
      * Runs {@code current} when the state machine has every command that was committed before this call. It never runs
-     * if this member does not lead, or loses the lead first.
+     * if this member does not lead, is overloaded, or loses the lead first.
      */
     void read(Runnable current);
 

@@ -41,8 +41,10 @@ public final class MicroRaftConsensus implements Consensus {
 
     private static final int ENTRIES_PER_REQUEST = 16;
     private static final int MAX_UNCOMMITTED_ENTRIES = 256;
-    /** Messages and proposals are dropped while this many tasks wait for a slow disk. */
+    /** Messages, proposals and hints are dropped while this many tasks wait for a slow disk. */
     private static final int MAX_BACKLOG = 256;
+    /** Each broker has one read at a time, and repeats it. */
+    private static final int MAX_WAITING_READS = 10_000;
     /** Commands of this size in all cause a snapshot, however few they are: MicroRaft keeps its log in memory. */
     private static final long SNAPSHOT_BYTES = 16 * 1024 * 1024;
     /** The first entry of a term, and the query of a read. */
@@ -111,7 +113,9 @@ public final class MicroRaftConsensus implements Consensus {
 
     @Override
     public void read(Runnable current) {
-        reads.add(current);
+        if (reads.size() < MAX_WAITING_READS) {
+            reads.add(current);
+        }
         confirmReads();
     }
 
@@ -202,12 +206,18 @@ public final class MicroRaftConsensus implements Consensus {
 
     @Override
     public void onReachable(Member member) {
-        tasks.execute(() -> shortcuts.onReachable(Model.endpoint(member)));
+        hint(() -> shortcuts.onReachable(Model.endpoint(member)));
     }
 
     @Override
     public void onDead(Member member) {
-        tasks.execute(() -> shortcuts.onDead(Model.endpoint(member)));
+        hint(() -> shortcuts.onDead(Model.endpoint(member)));
+    }
+
+    private void hint(Runnable task) {
+        if (tasks.backlog() < MAX_BACKLOG) {
+            tasks.execute(task);
+        }
     }
 
     @Override
