@@ -34,13 +34,17 @@ class ApiKeyTest {
         List<Integer> expected = Stream.of(
                         range(0, 33),
                         range(35, 51),
-                        range(56, 57),
+                        range(55, 57),
                         range(60, 61),
                         range(65, 69),
                         range(71, 72),
                         range(74, 79),
                         range(88, 92),
-                        range(1000, 1003))
+                        range(1000, 1006),
+                        range(1010, 1012),
+                        range(1015, 1022),
+                        range(1025, 1025),
+                        range(1032, 1033))
                 .flatMap(IntStream::boxed)
                 .toList();
         assertThat(ApiKey.values()).extracting(key -> (int) key.id()).isEqualTo(expected);
