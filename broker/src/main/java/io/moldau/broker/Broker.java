@@ -9,39 +9,30 @@ import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.jobs.Jobs;
-import io.moldau.broker.log.directory.LogDir;
-import io.moldau.broker.log.directory.LogDirFailure;
-import io.moldau.broker.log.directory.LogServices;
-import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.OpeningProgress;
-import io.moldau.broker.log.store.StoreReport;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReassignmentJobs;
-import io.moldau.broker.partition.Replicas;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.broker.replication.FetcherMetrics;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
-import io.moldau.controller.membership.LogDirNotifier;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlock;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class Broker {
 
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
-
-    /** How many idempotent producers one partition remembers; it forgets the least recently active one first. */
-    private static final int MAX_PRODUCERS_PER_PARTITION = 100_000;
 
     /** How long a clean stop waits for requests in flight; fetches that wait for records may take all of it. */
     private static final long LAST_RESPONSES_MS = 500;
@@ -73,9 +61,7 @@ public final class Broker {
     private final TransactionGraph transactions;
     private final Auditor auditor;
     private final Partitions partitions;
-    private final LogStore logs;
-    private final LogDirNotifier logDirNotifier;
-    private final Replicas replicas;
+    private final LogGraph logs;
     private final MetadataCache metadata;
     private final Registration registration;
     private final ControlPlane control;
@@ -144,30 +130,8 @@ public final class Broker {
                         .and(transactions.coordinators().observer(loop))
                         .and(new ReassignmentJobs(jobs, loop, metadata::image)),
                 partition -> metadata.image().mayHave(partition));
-        Distribution flushes = new Distribution();
-        this.logs = new LogStore(
-                ports.disks(),
-                config.storage(),
-                new LogServices(
-                        ports.background(),
-                        jobs,
-                        ports.random(),
-                        MAX_PRODUCERS_PER_PARTITION,
-                        () -> configs.broker().get().storage().producerIdExpirationMs(),
-                        micros -> ports.controllerLoop().execute(() -> flushes.record(micros)),
-                        ports.heapBytes()),
-                ports.clock(),
-                ports.controllerLoop(),
-                partition -> partitions.shardOf(partition).loop(),
-                this::onLogDirFailure);
-        this.logDirNotifier = new LogDirNotifier(ports.store(), ports.controllerLoop(), id);
-        this.replicas = new Replicas(
-                logs,
-                partitions,
-                new TopicConfigReads(feed, configs.topics()),
-                configs.topics()::of,
-                ports.controllerLoop());
-        this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, replicas);
+        this.logs = new LogGraph(id, configs, feed, ports, jobs, partitions);
+        this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, logs.replicas());
         FetchSessionCache sessions = new FetchSessionCache(
                 ports.networkLoops(),
                 config.network().maxFetchSessions(),
@@ -181,7 +145,7 @@ public final class Broker {
                 ports,
                 new JobGraph(id, jobs, ports, dialer),
                 partitions,
-                logs,
+                logs.store(),
                 metadata,
                 configs,
                 security,
@@ -203,7 +167,7 @@ public final class Broker {
                 ports.heapBytes());
         Monitoring.Parts parts = new Monitoring.Parts(
                 partitions,
-                logs,
+                logs.store(),
                 groups,
                 groupKind.metrics(),
                 transactions,
@@ -213,7 +177,7 @@ public final class Broker {
                 server,
                 sessions,
                 storeMetrics,
-                flushes,
+                logs.flushes(),
                 auditor,
                 () -> stopping);
         this.monitoring = Monitoring.of(id, clusterId, config, ports, parts);
@@ -236,7 +200,7 @@ public final class Broker {
 
     /** The progress of opening the logs, which may need recovery. */
     public OpeningProgress openingProgress() {
-        return logs.openingProgress();
+        return logs.store().openingProgress();
     }
 
     /** The latest cluster metadata that this broker received. */
@@ -276,24 +240,15 @@ public final class Broker {
 
     /** Opens the logs, then the listeners, then joins the cluster; on the controller loop. */
     CompletableFuture<Broker> open() {
-        configs.applyTo(replicas, logs, quotas, server);
+        configs.applyTo(logs.replicas(), logs.store(), quotas, server);
         configs.applyTo(control.controller());
-        return StartupSteps.<StoreReport>call(done ->
-                        logs.open(ports.bootId(), partition -> configs.topics().of(partition.topic()), done))
-                .thenCompose(report -> {
-                    report.directories().forEach(directory -> LOG.info("opened {}", directory));
-                    requireLogDir();
-                    replicas.adopt();
-                    // Settings that changed while the logs were being opened were not applied to them.
-                    replicas.configure(configs.topics()::of);
-                    return StartupSteps.ifPresent(quorum, graph -> graph.releasePort(configs.broker()))
-                            .thenCompose(free ->
-                                    StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind))
-                            .thenCompose(bound -> {
-                                advertised = bound;
-                                return join(report.mayHaveLostWrites());
-                            });
-                });
+        return logs.open().thenCompose(report -> listen().thenCompose(bound -> join(report.mayHaveLostWrites())));
+    }
+
+    private CompletableFuture<Void> listen() {
+        return StartupSteps.ifPresent(quorum, graph -> graph.releasePort(configs.broker()))
+                .thenCompose(free -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind))
+                .thenAccept(bound -> advertised = bound);
     }
 
     private List<Endpoint> bind() {
@@ -311,7 +266,7 @@ public final class Broker {
         BrokerNode node = new BrokerNode(
                 advertised, config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
         return registration
-                .begin(node, config.sessionTimeoutMs(), control, logs::clearLostWrites)
+                .begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites)
                 .thenApply(live -> this);
     }
 
@@ -333,34 +288,15 @@ public final class Broker {
 
     /**
      * A follower on this broker cannot reach its leader. If the controller runs in this process, it may detect the
-     * failure before the ZooKeeper session expires.
+     * failure before the leader's session expires.
      */
     private void onSuspect(int brokerId) {
         control.controller().suspect(brokerId);
     }
 
-    /** While the directories are being opened this broker leads nothing yet, and {@link #open} checks the result. */
-    private void onLogDirFailure(LogDirFailure failure) {
-        if (logs.directories().isEmpty()) {
-            LOG.error("{}: the broker starts without it", failure.message());
-        } else if (logs.directories().stream().anyMatch(LogDir::isOnline)) {
-            LOG.error("{}: other brokers take over its partitions, as far as they have replicas", failure.message());
-            replicas.leaveFailedDirs();
-            logDirNotifier.onFailure();
-        } else {
-            ports.exit().accept(failure.message() + ": no log directory is left");
-        }
-    }
-
-    private void requireLogDir() {
-        if (logs.directories().stream().noneMatch(LogDir::isOnline)) {
-            throw new CompletionException(new StartupException("no log directory can be used"));
-        }
-    }
-
     /**
      * Stops cleanly: moves leadership to other brokers, answers the last requests, flushes every log and marks it
-     * clean, then ends the ZooKeeper session.
+     * clean, then ends the session with the metadata store.
      *
      * @return completes when nothing is left to write
      */
@@ -380,13 +316,13 @@ public final class Broker {
 
     private CompletableFuture<Void> closeLogs() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        replicas.shutDown(() -> logs.close(() -> {
+        logs.close(() -> {
             control.controllerChannel().close();
             membership.leave();
             ports.store().close();
             LOG.info("broker {} stopped cleanly", id);
             stopped.complete(null);
-        }));
+        });
         return stopped;
     }
 }
