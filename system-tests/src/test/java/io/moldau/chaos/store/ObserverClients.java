@@ -42,7 +42,7 @@ import org.awaitility.Awaitility;
  * that does not vote. They share one loop, so their history is in the order of real time.
  */
 final class ObserverClients implements AutoCloseable {
-    private static final int FIRST_ID = 1_000;
+    private static final int FIRST_ID = 100;
     private static final int TIMEOUT_MS = 6_000;
     private static final int MAX_IN_FLIGHT = 32;
     private static final int MAX_PAUSE_MS = 100;
