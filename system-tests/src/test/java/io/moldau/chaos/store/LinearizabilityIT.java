@@ -67,6 +67,8 @@ class LinearizabilityIT {
                 repair.run();
                 clients.awaitCommits(COMMITS_PER_STEP);
             }
+            clients.addClient();
+            clients.awaitCommits(COMMITS_PER_STEP);
             System.out.printf(
                     "LinearizabilityIT: %d kills, pauses and partitions: %s%n", FAILURES, clients.checkHistory());
         }
@@ -89,6 +91,7 @@ class LinearizabilityIT {
                 dark.forEach(BrokerProcess::pause);
                 dark.forEach(broker -> losePower(broker, Objects.requireNonNull(volumes.get(broker))));
                 dark.stream().filter(broker -> broker != last).forEach(BrokerProcess::launch);
+                clients.addClient();
                 clients.awaitCommits(COMMITS_PER_STEP);
                 last.start();
             }

@@ -49,6 +49,9 @@ final class ObserverClients implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final long HEAP_BYTES = 256L * 1024 * 1024;
 
+    private final Host host;
+    private final String voters;
+    private final long seed;
     private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
     private final NettyLoops loops =
             new NettyLoops(1, 1, NettyLoops.Placement.SHARED, (where, cause) -> faults.add(cause));
@@ -60,22 +63,29 @@ final class ObserverClients implements AutoCloseable {
 
     /** @param host at which the brokers reach this process */
     ObserverClients(int count, Host host, String voters, long seed) {
-        for (int id = FIRST_ID; id < FIRST_ID + count; id++) {
-            var address = new HostPort(host.address(), Ports.free());
-            BrokerConfig config = BrokerConfig.of(Map.of(
-                    "broker.id", Integer.toString(id), "listeners", "PLAINTEXT://" + address, "quorum.voters", voters));
-            RandomGenerator chance = new SplittableRandom(seed + id);
-            Quorum quorum = observer(config, address, chance);
-            listen(config, quorum);
-            var client = new StoreClient(quorum.store(), loop, chance, history);
-            observers.add(quorum);
-            clients.add(client);
-            loop.execute(() -> {
-                quorum.start();
-                quorum.store().start(event -> {});
-                client.run(MAX_PAUSE_MS);
-            });
-        }
+        this.host = host;
+        this.voters = voters;
+        this.seed = seed;
+        IntStream.range(0, count).forEach(i -> addClient());
+    }
+
+    /** Starts one more client. It knows only what the voters have; the copies of the others could hide a loss. */
+    void addClient() {
+        int id = FIRST_ID + clients.size();
+        var address = new HostPort(host.address(), Ports.free());
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "broker.id", Integer.toString(id), "listeners", "PLAINTEXT://" + address, "quorum.voters", voters));
+        RandomGenerator chance = new SplittableRandom(seed + id);
+        Quorum quorum = observer(config, address, chance);
+        listen(config, quorum);
+        var client = new StoreClient(quorum.store(), loop, chance, history);
+        observers.add(quorum);
+        clients.add(client);
+        loop.execute(() -> {
+            quorum.start();
+            quorum.store().start(event -> {});
+            client.run(MAX_PAUSE_MS);
+        });
     }
 
     /** Waits until each client has committed this many more transactions. */
