@@ -26,6 +26,9 @@ final class Linearizability {
 
         long end();
 
+        /** Whether it has an answer with which it changes no state. */
+        boolean isReadOnly();
+
         /** The next state; empty if the model does not give the observed answer in this one. */
         Optional<S> applyTo(S state);
     }
@@ -51,9 +54,7 @@ final class Linearizability {
                 return Optional.empty();
             }
             longest = prefix.answered() > longest.answered() ? prefix : longest;
-            for (int next : candidates(prefix, operations)) {
-                extend(prefix, next, operations.get(next)).filter(seen::add).ifPresent(open::push);
-            }
+            successors(prefix, operations).stream().filter(seen::add).forEach(open::push);
         }
         return Optional.of("after %d of %d answers the state is %s, and none of these can be next: %s"
                 .formatted(
@@ -64,6 +65,21 @@ final class Linearizability {
                                 .map(operations::get)
                                 .filter(operation -> operation.end() != NEVER)
                                 .toList()));
+    }
+
+    /**
+     * A read that fits now fits no better later: taking it at once spares the search all subsets of concurrent reads.
+     */
+    private static <S> List<Prefix<S>> successors(Prefix<S> prefix, List<Operation<S>> operations) {
+        List<Prefix<S>> successors = new ArrayList<>();
+        for (int next : candidates(prefix, operations)) {
+            Optional<Prefix<S>> extended = extend(prefix, next, operations.get(next));
+            if (extended.isPresent() && operations.get(next).isReadOnly()) {
+                return List.of(extended.get());
+            }
+            extended.ifPresent(successors::add);
+        }
+        return successors;
     }
 
     /** The remaining operations that started before any remaining one ended, the latest first. */

@@ -62,6 +62,16 @@ class LinearizabilityTest {
     }
 
     @Test
+    void decidesAboutAHundredConcurrentReads() {
+        Stream.generate(() -> history.read("/a"))
+                .limit(100)
+                .toList()
+                .forEach(end -> end.accept(Outcome.done(Optional.empty())));
+        read("/a", true);
+        assertThat(history.violation().orElseThrow()).startsWith("after 100 of 101");
+    }
+
+    @Test
     void agreesWithTryingEveryOrder() {
         RandomGenerator chance = new SplittableRandom(1);
         int linearizable = 0;
@@ -98,6 +108,11 @@ class LinearizabilityTest {
             boolean writes = chance.nextBoolean();
             long end = writes && chance.nextInt(4) == 0 ? Linearizability.NEVER : start + chance.nextInt(6);
             return new Access(start, end, writes, chance.nextInt(3));
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return !writes;
         }
 
         @Override

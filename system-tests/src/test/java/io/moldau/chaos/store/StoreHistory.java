@@ -25,18 +25,18 @@ public final class StoreHistory {
 
     /** Notes the start of a read, and returns what notes its end. */
     Consumer<Outcome<Optional<StoredNode>>> read(String path) {
-        var request = new Request("read " + path, model -> model.read(path));
+        var request = new Request("read " + path, false, model -> model.read(path));
         return outcome -> request.finish(
                 outcome.map(found -> found.map(node -> new StoreModel.Node(node.data(), node.version()))));
     }
 
     Consumer<Outcome<List<String>>> children(String path) {
-        var request = new Request("list " + path, model -> model.children(path));
+        var request = new Request("list " + path, false, model -> model.children(path));
         return outcome -> request.finish(outcome.map(Set::copyOf));
     }
 
     Consumer<Outcome<List<OpResult>>> commit(List<StoreOp> ops) {
-        var request = new Request(ops, model -> model.commit(ops));
+        var request = new Request(ops, true, model -> model.commit(ops));
         requests.add(request); // unlike a read, it counts without an answer
         return request::finish;
     }
@@ -58,13 +58,15 @@ public final class StoreHistory {
 
     private final class Request implements Linearizability.Operation<StoreModel> {
         private final Object description;
+        private final boolean writes;
         private final Function<StoreModel, StoreModel.Step> action;
         private final long start = time++;
         private long end = Linearizability.NEVER;
         private @Nullable Object answer;
 
-        Request(Object description, Function<StoreModel, StoreModel.Step> action) {
+        Request(Object description, boolean writes, Function<StoreModel, StoreModel.Step> action) {
             this.description = description;
+            this.writes = writes;
             this.action = action;
         }
 
@@ -86,6 +88,11 @@ public final class StoreHistory {
         @Override
         public long end() {
             return end;
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return !writes || answer instanceof StoreError;
         }
 
         @Override
