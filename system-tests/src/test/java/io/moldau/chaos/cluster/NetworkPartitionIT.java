@@ -36,8 +36,9 @@ class NetworkPartitionIT {
     private final HostNetwork network = new HostNetwork(REPLICAS);
     private final Cluster cluster;
     private final ClusterView view;
+private final StoreKind store;
 
-    NetworkPartitionIT(StoreKind store) {
+    NetworkPartitionIT(StoreKind store) { this.store = store;
         cluster = Cluster.start(store, network, "NetworkPartition", NetworkPartitionIT::settings, 11, 12, 13);
         view = new ClusterView("NetworkPartitionIT", cluster);
     }
@@ -88,11 +89,9 @@ class NetworkPartitionIT {
      */
     private void cutTheLinkToAFollower(TopicPartition partition, Traffic traffic) throws Exception {
         int leader = view.describe(partition).leader().id();
-        int follower = leader == 11 ? 12 : 11;
+        int follower = followerOf(leader);
         network.cut(leader, follower);
-        ClusterView.await(
-                "an ISR without " + follower,
-                () -> view.describe(partition).isr().stream().noneMatch(node -> node.id() == follower));
+        awaitIsrWithout(partition, follower, leader);
         traffic.awaitProgress();
         network.healAll();
         awaitRecovery(partition, traffic, "link from leader " + leader + " to follower " + follower + " cut");
@@ -115,18 +114,30 @@ class NetworkPartitionIT {
     /** The links between two brokers are cut; each still reaches the third broker, clients and ZooKeeper. */
     private void cutTheLinksBetweenTwoBrokers(TopicPartition partition, Traffic traffic) throws Exception {
         int leader = view.describe(partition).leader().id();
-        int other = leader == 11 ? 12 : 11;
+        int other = followerOf(leader);
         network.cut(leader, other);
         network.cut(other, leader);
-        ClusterView.await(
-                "an ISR without " + other,
-                () -> view.describe(partition).isr().stream().noneMatch(node -> node.id() == other));
+        awaitIsrWithout(partition, other, leader);
         traffic.awaitProgress();
         network.healAll();
         awaitRecovery(partition, traffic, "links between " + leader + " and " + other + " cut");
     }
 
-    private void awaitRecovery(TopicPartition partition, Traffic traffic, String what) {
+    /** Not the controller, which the leader must reach to change the ISR. */
+private int followerOf(int leader) throws Exception {
+int controller = view.controller();
+return REPLICAS.stream().filter(id -> id != leader && id != controller).findFirst().orElseThrow();
+}
+
+/** If the follower leads the quorum, the partition's leader loses its session, and leaves the ISR in its place. */
+private void awaitIsrWithout(TopicPartition partition, int follower, int leader) {
+ClusterView.await("an ISR without " + follower, () -> {
+List<Integer> isr = view.describe(partition).isr().stream().map(node -> node.id()).toList();
+return !isr.contains(follower) || (store == StoreKind.QUORUM && !isr.contains(leader));
+});
+}
+
+private void awaitRecovery(TopicPartition partition, Traffic traffic, String what) {
         view.awaitState(partition, ALL, ALL);
         traffic.awaitProgress();
         System.out.println("NetworkPartitionIT: recovered after: " + what);
