@@ -36,9 +36,10 @@ class NetworkPartitionIT {
     private final HostNetwork network = new HostNetwork(REPLICAS);
     private final Cluster cluster;
     private final ClusterView view;
-private final StoreKind store;
+    private final StoreKind store;
 
-    NetworkPartitionIT(StoreKind store) { this.store = store;
+    NetworkPartitionIT(StoreKind store) {
+        this.store = store;
         cluster = Cluster.start(store, network, "NetworkPartition", NetworkPartitionIT::settings, 11, 12, 13);
         view = new ClusterView("NetworkPartitionIT", cluster);
     }
@@ -124,20 +125,25 @@ private final StoreKind store;
     }
 
     /** Not the controller, which the leader must reach to change the ISR. */
-private int followerOf(int leader) throws Exception {
-int controller = view.controller();
-return REPLICAS.stream().filter(id -> id != leader && id != controller).findFirst().orElseThrow();
-}
+    private int followerOf(int leader) throws Exception {
+        int controller = view.controller();
+        return REPLICAS.stream()
+                .filter(id -> id != leader && id != controller)
+                .findFirst()
+                .orElseThrow();
+    }
 
-/** If the follower leads the quorum, the partition's leader loses its session, and leaves the ISR in its place. */
-private void awaitIsrWithout(TopicPartition partition, int follower, int leader) {
-ClusterView.await("an ISR without " + follower, () -> {
-List<Integer> isr = view.describe(partition).isr().stream().map(node -> node.id()).toList();
-return !isr.contains(follower) || (store == StoreKind.QUORUM && !isr.contains(leader));
-});
-}
+    /** If the follower leads the quorum, the partition's leader loses its session, and leaves the ISR in its place. */
+    private void awaitIsrWithout(TopicPartition partition, int follower, int leader) {
+        ClusterView.await("an ISR without " + follower, () -> {
+            List<Integer> isr = view.describe(partition).isr().stream()
+                    .map(node -> node.id())
+                    .toList();
+            return !isr.contains(follower) || (store == StoreKind.QUORUM && !isr.contains(leader));
+        });
+    }
 
-private void awaitRecovery(TopicPartition partition, Traffic traffic, String what) {
+    private void awaitRecovery(TopicPartition partition, Traffic traffic, String what) {
         view.awaitState(partition, ALL, ALL);
         traffic.awaitProgress();
         System.out.println("NetworkPartitionIT: recovered after: " + what);
