@@ -36,7 +36,9 @@ public record ZooKeeperConfig(@Nullable String servers, String chroot, int sessi
                         "zookeeper.connect=" + connect + ": must be host:port,host:port or host:port,host:port/path");
             }
         }
-        if (connect == null && settings.getList(QuorumConfig.VOTERS).isEmpty() && settings.getBoolean("zookeeper.ssl.client.enable")) {
+        if (connect == null
+                && settings.getList(QuorumConfig.VOTERS).isEmpty()
+                && settings.getBoolean("zookeeper.ssl.client.enable")) {
             validation.problem(
                     "zookeeper.ssl.client.enable=true: the embedded ZooKeeper has no TLS; set zookeeper.connect");
         }
