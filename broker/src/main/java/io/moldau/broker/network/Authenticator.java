@@ -41,6 +41,7 @@ final class Authenticator implements RequestHandler {
             ListenerSecurity security,
             ConnectionOptions options,
             UnauthenticatedConnections unauthenticated,
+            UnreadResponses unread,
             ConnectionLogLimit logLimit,
             ListenerMetrics metrics,
             RequestHandler handler,
@@ -218,7 +219,8 @@ final class Authenticator implements RequestHandler {
         listener.unauthenticated().remove(peer.getAddress(), displace);
     }
 
-    private void close(String reason) {
+    /** Closes the connection at once, and logs why. */
+    void close(String reason) {
         if (connection != null) {
             logClosing(reason);
             connection.close();

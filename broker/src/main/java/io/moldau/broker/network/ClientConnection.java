@@ -47,6 +47,7 @@ final class ClientConnection implements ConnectionHandler {
     /** Requests whose responses are given to the connection, and that the kernel has not taken yet. */
     private final Deque<Request> unsent = new ArrayDeque<>();
 
+    private final UnreadResponses unread;
     private final ClientDetails details;
 
     /** Open from {@link #onOpen} until {@link #onClosed}. */
@@ -82,6 +83,7 @@ final class ClientConnection implements ConnectionHandler {
         this.details = new ClientDetails(clock.wallMs());
         this.idle = new IdleTimeout(loop, clock, maxIdleMs, throttle::isMuted, this::closeNow);
         this.metrics = listener.metrics();
+        this.unread = listener.unread();
         this.onEnd = onEnd;
     }
 
@@ -233,6 +235,7 @@ final class ClientConnection implements ConnectionHandler {
         settled.sending();
         if (settled.outcome() instanceof Outcome.Response response && connection != null) {
             unsent.add(settled);
+            unread.add(settled, response, this);
             connection.send(response.parts(), onSent);
         } else {
             settled.sent();
@@ -244,6 +247,7 @@ final class ClientConnection implements ConnectionHandler {
 
     private void sent() {
         idle.restart();
+        unread.remove(unsent.element());
         unsent.remove().sent();
         if (draining) {
             closeWhenDrained();
@@ -309,8 +313,7 @@ final class ClientConnection implements ConnectionHandler {
     void checkMemory() {
         boolean holds = connection != null && (connection.isReceiving() || unanswered.isHoldingLarge());
         if (held.isTooLong(holds)) {
-            authenticator.logClosing("its request holds memory that other connections need");
-            closeNow();
+            authenticator.close("its request holds memory that other connections need");
         }
     }
 
@@ -338,6 +341,7 @@ final class ClientConnection implements ConnectionHandler {
         idle.cancel();
         throttle.cancel();
         authenticator.onClosed(cause);
+        unsent.forEach(unread::remove);
         unanswered.clear().forEach(Request::abandon);
         onEnd.accept(this);
     }

@@ -220,7 +220,7 @@ public final class SocketServer {
         return metrics;
     }
 
-    /** The unauthenticated connections of all listeners and loops share a quarter of the heap evenly. */
+    /** The unauthenticated connections of all listeners and loops share a quarter of the heap evenly, and the unread responses an eighth. */
     private List<Authenticator.Listener> byLoop(String listener, ListenerSecurity security, ConnectionOptions options) {
         long shareBytes = heapBytes / 4 / metrics.size();
         int maxFrameBytes = security.limits().maxFrameBytes();
@@ -230,6 +230,7 @@ public final class SocketServer {
                         security,
                         options,
                         new UnauthenticatedConnections(clock, shareBytes, maxFrameBytes),
+                        new UnreadResponses(shareBytes / 2),
                         new ConnectionLogLimit(clock, listener),
                         each,
                         handler,
