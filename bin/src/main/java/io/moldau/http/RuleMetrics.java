@@ -16,7 +16,11 @@ import java.util.stream.IntStream;
  * them.
  */
 final class RuleMetrics {
+    private static final String PREFIX = "moldau_derived_";
     private static final String VIOLATIONS = "moldau_invariant_violations";
+
+    /** Of all gauges together, because the broker builds each response in its heap. */
+    private static final long MAX_CHARS = 8 << 20;
 
     private RuleMetrics() {}
 
@@ -32,12 +36,34 @@ final class RuleMetrics {
                         .value(invariant.rows().size());
             }
         }
-        report.declaredAs(Declaration.Purpose.GAUGE).forEach(gauge -> write(gauge, out));
+        long leftChars = MAX_CHARS;
+        for (Derived gauge : report.declaredAs(Declaration.Purpose.GAUGE)) {
+            long chars = estimateChars(gauge);
+            if (chars <= leftChars) {
+                leftChars -= chars;
+                write(gauge, out);
+            } else {
+                out.family(
+                        PREFIX + gauge.declaration().name(),
+                        Family.GAUGE,
+                        "Too large to export; moldau query shows its rows");
+            }
+        }
+    }
+
+    private static long estimateChars(Derived gauge) {
+        long names = (PREFIX
+                        + gauge.declaration().name()
+                        + gauge.declaration().signature().columns())
+                .length();
+        return gauge.rows().stream()
+                .mapToLong(row -> names + row.toString().length())
+                .sum();
     }
 
     /** Prometheus refuses samples with the same labels, so the largest of their values stands for them. */
     private static void write(Derived gauge, MetricsWriter out) {
-        String metric = "moldau_derived_" + gauge.declaration().name();
+        String metric = PREFIX + gauge.declaration().name();
         List<String> columns = gauge.declaration().signature().columns();
         int[] labels = IntStream.range(0, columns.size() - 1).toArray();
         Map<Tuple, Double> samples = new TreeMap<>();

@@ -32,6 +32,9 @@ final class Sampler {
     /** The rows of this broker take at most this part of the heap, and so do those of all others together. */
     private static final int HEAP_DIVISOR = 16;
 
+    /** The rows that loaded rules derive, and the indexes, take at most this part of the heap. */
+    private static final int DERIVED_HEAP_DIVISOR = 4;
+
     private final RuleContext context;
     private final LocalChanges local;
     private final Evaluator evaluator;
@@ -51,6 +54,7 @@ final class Sampler {
                 new Budget(
                         config.maxTimeMs(),
                         config.maxRows(),
+                        context.heapBytes() / DERIVED_HEAP_DIVISOR,
                         context.dialer().clock()::nanos,
                         Set.of(RuleSet.INVARIANTS)));
         Map<String, Source<?>> sources = context.catalog().sources();

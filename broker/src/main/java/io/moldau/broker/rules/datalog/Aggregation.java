@@ -29,6 +29,7 @@ final class Aggregation {
     private final Map<Tuple, Group> groups = new HashMap<>();
     private final Map<Tuple, Group> changed = new LinkedHashMap<>();
     private long valueCount;
+    private long heapBytes;
     private boolean isReal;
 
     Aggregation(Rule.Aggregate aggregate) {
@@ -42,7 +43,10 @@ final class Aggregation {
     void add(Tuple row, long weight) {
         Tuple key = row.with(aggregate.column(), null);
         Object value = Objects.requireNonNull(row.get(aggregate.column()));
-        Group group = groups.computeIfAbsent(key, first -> new Group());
+        Group group = groups.computeIfAbsent(key, first -> {
+            heapBytes += key.heapBytes();
+            return new Group();
+        });
         changed.put(key, group);
         group.derivations = Math.addExact(group.derivations, weight);
         switch (aggregate.aggregator()) {
@@ -52,10 +56,12 @@ final class Aggregation {
                 group.sum = group.sum.add(exact.multiply(BigDecimal.valueOf(weight)));
             }
             case MIN, MAX -> {
-                valueCount -= group.values.size();
+                int before = group.values.size();
                 group.values.merge(value, weight, Long::sum);
                 group.values.remove(value, 0L);
-                valueCount += group.values.size();
+                int added = group.values.size() - before;
+                valueCount += added;
+                heapBytes += added * row.heapBytes();
             }
         }
     }
@@ -68,6 +74,7 @@ final class Aggregation {
             }
             if (group.derivations == 0) {
                 groups.remove(key);
+                heapBytes -= key.heapBytes();
                 return;
             }
             group.result = resultOf(group);
@@ -91,6 +98,11 @@ final class Aggregation {
             return ValueType.real(sum.doubleValue());
         }
         return sum.toBigInteger().bitLength() < Long.SIZE ? sum.longValue() : null;
+    }
+
+    /** The estimated heap of the groups and values. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** The groups and values in memory. */

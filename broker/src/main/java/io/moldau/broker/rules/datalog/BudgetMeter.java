@@ -26,14 +26,19 @@ final class BudgetMeter {
     private final boolean isExempt;
     private final Map<Position, Long> nanosByRule = new HashMap<>();
     private long rows;
+    private long bytes;
     private long lastReading;
     private int steps;
 
-    /** @param rows that all rules hold now */
-    BudgetMeter(Budget budget, boolean isExempt, long rows) {
+    /**
+     * @param rows that all rules hold now
+     * @param bytes the heap that counts against the budget now
+     */
+    BudgetMeter(Budget budget, boolean isExempt, long rows, long bytes) {
         this.budget = budget;
         this.isExempt = isExempt;
         this.rows = rows;
+        this.bytes = bytes;
         this.lastReading = budget.nanos().getAsLong();
     }
 
@@ -51,6 +56,15 @@ final class BudgetMeter {
         steps = 0;
         if (nanos > TimeUnit.MILLISECONDS.toNanos(budget.maxTimeMs())) {
             throw new ExceededException(rule, "it took more than " + budget.maxTimeMs() + " ms");
+        }
+    }
+
+    /** The rule takes more bytes of the heap, or fewer if {@code added} is negative. */
+    void allocate(Rule rule, long added) {
+        bytes += added;
+        if (!isExempt && added > 0 && bytes > budget.maxBytes()) {
+            throw new ExceededException(
+                    rule, "with it, the rules need more than " + budget.maxBytes() + " bytes of the heap");
         }
     }
 

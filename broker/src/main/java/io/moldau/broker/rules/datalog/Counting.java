@@ -65,8 +65,18 @@ final class Counting implements Maintenance {
         return (row, weight) -> {
             long before = size.getAsLong();
             holder.accept(row, weight);
-            meter.hold(rule.rule(), size.getAsLong() - before);
+            long added = size.getAsLong() - before;
+            meter.hold(rule.rule(), added);
+            meter.allocate(rule.rule(), added * rule.target().bytesToAdd(row));
         };
+    }
+
+    @Override
+    public long bytesHeld() {
+        return target.rowBytes()
+                + aggregations.values().stream()
+                        .mapToLong(Aggregation::heapBytes)
+                        .sum();
     }
 
     @Override

@@ -49,6 +49,11 @@ final class DeleteRederive implements Maintenance {
     }
 
     @Override
+    public long bytesHeld() {
+        return targets.stream().mapToLong(Table::rowBytes).sum();
+    }
+
+    @Override
     public long rowsHeld() {
         return targets.stream().mapToLong(Table::size).sum();
     }
@@ -73,6 +78,7 @@ final class DeleteRederive implements Maintenance {
                         && found.computeIfAbsent(rule.target(), first -> new HashSet<>())
                                 .add(row)) {
                     meter.hold(rule.rule(), sign);
+                    meter.allocate(rule.rule(), sign * rule.target().bytesToAdd(row));
                 }
             });
         }

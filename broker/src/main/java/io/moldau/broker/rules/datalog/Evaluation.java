@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The derived relations of a program, over inputs that change. The first evaluation derives everything; each later one
@@ -92,7 +93,9 @@ public final class Evaluation {
 
     /** Brings a stratum up to date, or returns why it has failed. */
     private Optional<String> maintain(Maintained next) {
-        BudgetMeter meter = new BudgetMeter(budget, next.isExempt(), rowsHeld());
+        long indexBytes = tables.values().stream().mapToLong(Table::indexBytes).sum();
+        BudgetMeter meter = new BudgetMeter(
+                budget, next.isExempt(), held(Maintenance::rowsHeld), held(Maintenance::bytesHeld) + indexBytes);
         try {
             if (isInitialized) {
                 next.maintenance().update(meter);
@@ -108,12 +111,12 @@ public final class Evaluation {
         }
     }
 
-    private long rowsHeld() {
-        long rows = 0;
-        for (Maintained each : strata) {
-            rows += each.isExempt() ? 0 : each.maintenance().rowsHeld();
-        }
-        return rows;
+    private long held(ToLongFunction<Maintenance> amount) {
+        return strata.stream()
+                .filter(each -> !each.isExempt())
+                .map(Maintained::maintenance)
+                .mapToLong(amount)
+                .sum();
     }
 
     private void commit(String relation, Table table) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.rules.datalog;
 
+import java.util.Collection;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class Join {
 
     /** Continues with each row of an atom that matches {@code key}, and binds the variables of {@code rest} to it. */
     void scan(int atom, RowPattern key, RowPattern rest, long weight, Step next) {
-        for (Table.Entry entry : key.find(bindings)) {
+        for (Table.Entry entry : find(key)) {
             long copies = entry.weight(versionOf(atom));
             if (bind(rest, entry.row()) && copies > 0) {
                 next.run(this, Math.multiplyExact(weight, copies));
@@ -56,13 +57,18 @@ final class Join {
 
     /** Whether a row matches a pattern whose variables are bound. */
     boolean exists(RowPattern pattern, Table.Version version) {
-        for (Table.Entry entry : pattern.find(bindings)) {
+        for (Table.Entry entry : find(pattern)) {
             meter.step(rule);
             if (entry.weight(version) > 0) {
                 return true;
             }
         }
         return false;
+    }
+
+    private Collection<Table.Entry> find(RowPattern key) {
+        meter.allocate(rule, key.bytesToFind());
+        return key.find(bindings);
     }
 
     void test(Constraint constraint, long weight, Step next) {

@@ -10,4 +10,7 @@ interface Maintenance {
 
     /** The rows that count against the {@link Budget}. */
     long rowsHeld();
+
+    /** The estimated heap of these rows, without indexes. */
+    long bytesHeld();
 }

@@ -60,6 +60,11 @@ final class RowPattern {
         return key == null ? List.of() : table.find(columns, key);
     }
 
+    /** See {@link Table#bytesToFind}. */
+    long bytesToFind() {
+        return table.bytesToFind(columns);
+    }
+
     /** Binds all variables to the values in a row, and returns whether the row matches. */
     boolean bind(Tuple row, @Nullable Object[] bindings) {
         for (int i = 0; i < terms.length; i++) {

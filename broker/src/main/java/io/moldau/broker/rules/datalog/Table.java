@@ -77,12 +77,17 @@ final class Table {
         }
     }
 
+    /** What a row takes in an index if it has a bucket of its own, without the references of its key. */
+    private static final int INDEX_ENTRY_BYTES = 128;
+
     private final List<String> columns;
     private final boolean isSet;
     private final Map<Tuple, Entry> entries = new HashMap<>();
     private final List<Index> indexes = new ArrayList<>();
     private final List<Entry> changed = new ArrayList<>();
     private @Nullable Table previous;
+    private long rowBytes;
+    private long indexBytesPerRow;
 
     /** @param isSet whether a row is there once, whatever its count */
     Table(List<String> columns, boolean isSet) {
@@ -108,6 +113,7 @@ final class Table {
         if (entry == null) {
             entry = new Entry(row);
             entries.put(row, entry);
+            rowBytes += row.heapBytes();
             for (Index index : indexes) {
                 index.add(entry);
             }
@@ -135,11 +141,21 @@ final class Table {
     }
 
     private Index index(int[] keyColumns) {
+        Index existing = existingIndex(keyColumns);
+        return existing != null ? existing : addIndex(keyColumns);
+    }
+
+    private @Nullable Index existingIndex(int[] keyColumns) {
         for (Index index : indexes) {
             if (Arrays.equals(index.columns, keyColumns)) {
                 return index;
             }
         }
+        return null;
+    }
+
+    private Index addIndex(int[] keyColumns) {
+        indexBytesPerRow += indexEntryBytes(keyColumns);
         Index index = new Index(indexes.size(), keyColumns);
         indexes.add(index);
         for (Entry entry : entries.values()) {
@@ -147,6 +163,30 @@ final class Table {
             index.add(entry);
         }
         return index;
+    }
+
+    private static long indexEntryBytes(int[] keyColumns) {
+        return INDEX_ENTRY_BYTES + (long) Integer.BYTES * keyColumns.length;
+    }
+
+    /** The estimated heap of the index that {@link #find} would build for these columns; 0 if it builds none. */
+    long bytesToFind(int[] keyColumns) {
+        return keyColumns.length == 0 || existingIndex(keyColumns) != null ? 0 : size() * indexEntryBytes(keyColumns);
+    }
+
+    /** The estimated heap that a further row would take, with its places in the indexes. */
+    long bytesToAdd(Tuple row) {
+        return row.heapBytes() + indexBytesPerRow;
+    }
+
+    /** The estimated heap of the rows, with those of the previous table. */
+    long rowBytes() {
+        return rowBytes + (previous == null ? 0 : previous.rowBytes());
+    }
+
+    /** The estimated heap of the indexes, with those of the previous table. */
+    long indexBytes() {
+        return size() * indexBytesPerRow + (previous == null ? 0 : previous.indexBytes());
     }
 
     /** The entries whose versions may differ. */
@@ -177,6 +217,7 @@ final class Table {
             entry.isChanged = false;
             if (entry.newCount == 0) {
                 entries.remove(entry.row);
+                rowBytes -= entry.row.heapBytes();
                 for (Index index : indexes) {
                     index.remove(entry);
                 }

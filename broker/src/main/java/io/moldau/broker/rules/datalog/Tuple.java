@@ -14,6 +14,12 @@ public final class Tuple implements Comparable<Tuple> {
     /** With the usual 31, numbered topics and their partitions collide all the time. */
     private static final int HASH_FACTOR = 0x9E3779B1;
 
+    /** The objects of a row, with its entry in a hash table. */
+    private static final int ROW_BYTES = 128;
+
+    /** A reference, and a boxed number or the headers of a text. */
+    private static final int VALUE_BYTES = 40;
+
     private final @Nullable Object[] values;
 
     private Tuple(@Nullable Object[] values) {
@@ -42,6 +48,15 @@ public final class Tuple implements Comparable<Tuple> {
             projected[i] = values[columns[i]];
         }
         return new Tuple(projected);
+    }
+
+    /** Estimates the heap that a held row takes, as if it shared no text. Rules build no arrays, so those are shared. */
+    long heapBytes() {
+        long bytes = ROW_BYTES;
+        for (Object value : values) {
+            bytes += VALUE_BYTES + (value instanceof String text ? (long) Character.BYTES * text.length() : 0);
+        }
+        return bytes;
     }
 
     Tuple with(int column, @Nullable Object value) {

@@ -21,7 +21,7 @@ class EvaluationTest {
         Signature input = new Signature("input", List.of("value"), List.of(type));
         return new Evaluation(
                 new Program(Map.of("f", text), List.of(input)),
-                new Budget(100, 20_000, () -> nanos += nanosPerReading, Set.of()));
+                new Budget(100, 20_000, 10_000_000, () -> nanos += nanosPerReading, Set.of()));
     }
 
     private static String after(Evaluation evaluation, int copies, Object... values) {
@@ -100,6 +100,35 @@ class EvaluationTest {
         Evaluation product =
                 evaluation(ValueType.INTEGER, "relation r(n: integer). r(" + head + ") :- input(A), input(B).");
         assertThat(after(product, 1, upTo(1_000))).endsWith("more than 20000 rows");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "r(T, T, T) :- long(T).",
+                "r(T, T, T) :- long(T). r(A, B, C) :- r(C, B, A).",
+                "r(T, T, max(T)) :- long(T)."
+            })
+    void wideRowsAreLimitedByTheirHeap(String rules) {
+        Evaluation wide = evaluation(ValueType.INTEGER, """
+                relation long(t: text). long("%s" || V) :- input(V).
+                relation r(a: text, b: text, c: text). %s
+                """.formatted("x".repeat(290), rules));
+
+        for (int round = 0; round < 10; round++) {
+            assertThat(after(wide, 1, upTo(1_000)))
+                    .as("removed rows no longer count")
+                    .doesNotContain("switched off");
+            after(wide, -1, upTo(1_000));
+        }
+        assertThat(after(wide, 1, upTo(4_500))).endsWith("more than 10000000 bytes of the heap");
+    }
+
+    @Test
+    void anIndexIsLimitedByItsHeap() {
+        Evaluation indexed = evaluation(ValueType.INTEGER, "relation r(n: integer). r(V) :- V = 1, input(V).");
+
+        assertThat(after(indexed, 1, upTo(80_000))).endsWith("more than 10000000 bytes of the heap");
     }
 
     @Test

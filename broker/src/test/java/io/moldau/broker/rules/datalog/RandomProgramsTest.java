@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
  * H2 have the same rows. {@code -Drules.seed=N} begins with the case that a failure names.
  */
 class RandomProgramsTest {
-    private static final Budget UNLIMITED = new Budget(Long.MAX_VALUE, Long.MAX_VALUE, () -> 0, Set.of());
+    private static final Budget UNLIMITED =
+            new Budget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, () -> 0, Set.of());
     private static final int EVALUATIONS_PER_CASE = 5;
 
     private int evaluationsThatChangedRows;
