@@ -94,6 +94,14 @@ abstract class ScanCommand implements Callable<Integer> {
      */
     final SortedMap<Integer, Long> scan(
             @Nullable String pattern, Set<ScanOption> options, Predicate<ScanResult> wantsMore) {
+        long sinceMs = timeMs(since);
+        long untilMs = timeMs(until);
+        if (until != null && sinceMs > untilMs) {
+            throw new Failure("--since " + since + " is later than --until " + until);
+        }
+        if (fromOffset < 0) {
+            throw new Failure("--from-offset must not be negative");
+        }
         Set<ScanOption> all = EnumSet.copyOf(options);
         if (noSpeculation) {
             all.add(ScanOption.NO_SPECULATION);
@@ -102,8 +110,8 @@ abstract class ScanCommand implements Callable<Integer> {
                 .topic(topic)
                 .pattern(pattern)
                 .options(ScanOption.encode(all))
-                .sinceMs(timeMs(since))
-                .untilMs(timeMs(until));
+                .sinceMs(sinceMs)
+                .untilMs(untilMs);
         SortedMap<Integer, Long> counts = new TreeMap<>();
         try (Admin admin = admins.apply(cluster.properties(console))) {
             TopicDescription found = TopicFinder.find(admin, topic);

@@ -9,6 +9,8 @@ import io.moldau.cli.Failure;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -50,7 +52,12 @@ public final class RulesLoad extends AdminCommand {
             if (bytes.length > MAX_BYTES) {
                 throw new Failure(file + " has more than " + MAX_BYTES + " bytes; split it into several rule files");
             }
-            return new String(bytes, StandardCharsets.UTF_8);
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new Failure(file + " is not text in UTF-8", e);
         } catch (IOException e) {
             throw new Failure("cannot read " + e.getMessage(), e);
         }

@@ -53,6 +53,13 @@ class TopicGrepTest {
     }
 
     @Test
+    void refusesARangeThatCannotBeMeant() {
+        assertThat(grep("orders", "x", "--since", "1h", "--until", "2h")).isEqualTo(2);
+        assertThat(grep("orders", "x", "--from-offset", "-5")).isEqualTo(2);
+        assertThat(console.err()).contains("--since 1h is later than --until 2h", "must not be negative");
+    }
+
+    @Test
     void exitsLikeGrep() {
         respond(0, 10, 0, true);
         assertThat(grep("orders", "x")).isOne();

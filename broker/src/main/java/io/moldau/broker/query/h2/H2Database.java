@@ -36,6 +36,9 @@ final class H2Database implements AutoCloseable {
     /** The largest encoded result, which the broker holds until its client has read it. */
     static final int MAX_RESULT_BYTES = 4 << 20;
 
+    /** The names of the columns do not count as part of the size of a result. */
+    private static final int MAX_COLUMNS = 1_000;
+
     private static final String SETTINGS = ";DATABASE_TO_LOWER=TRUE;DB_CLOSE_ON_EXIT=FALSE";
     private static final String READER = "reader";
     private static final AtomicLong DATABASES = new AtomicLong();
@@ -116,9 +119,13 @@ final class H2Database implements AutoCloseable {
 
     /** A name that repeats gets a number, because a JSON object would keep only one of the values. */
     private static List<String> names(ResultSetMetaData columns) throws SQLException {
+        if (columns.getColumnCount() > MAX_COLUMNS) {
+            throw new SQLException("a result has at most " + MAX_COLUMNS + " columns");
+        }
         Set<String> names = new LinkedHashSet<>();
         for (int i = 1; i <= columns.getColumnCount(); i++) {
-            String label = columns.getColumnLabel(i);
+            // H2 names a subquery by its text, on several lines.
+            String label = columns.getColumnLabel(i).replaceAll("\n *", " ");
             String name = label;
             for (int number = 2; !names.add(name); number++) {
                 name = label + "_" + number;

@@ -22,7 +22,9 @@ record WorkerResponse(String error, QueryResult result) {
     }
 
     static WorkerResponse ofError(String message) {
-        return new WorkerResponse(message, ofNames(List.of()).result());
+        return new WorkerResponse(
+                message.isEmpty() ? "the query signals an error without a message" : message,
+                ofNames(List.of()).result());
     }
 
     void write(DataOutputStream out) throws IOException {

@@ -75,6 +75,12 @@ class QueryWorkerTest {
     }
 
     @Test
+    void theNameOfASubqueryHasOneLine() {
+        assertThat(answer("select (select count(*) from replicas)").result().columns())
+                .containsExactly("(SELECT COUNT(*) FROM replicas)");
+    }
+
+    @Test
     void columnsHaveDistinctNames() {
         assertThat(answer("select 1 key, 2 key, 3 value").result().columns()).containsExactly("key", "key_2", "value");
     }
@@ -118,6 +124,9 @@ class QueryWorkerTest {
 
     @Test
     void errorsSayWhatIsWrong() {
+        assertThat(answer("select signal('45000', '')").error()).contains("without a message");
+        assertThat(answer("select " + "*, ".repeat(400) + "* from replicas").error())
+                .contains("at most 1000 columns");
         assertThat(answer("select * from replica").error()).contains("\"replica\" not found; moldau schema");
         assertThat(answer("select 1 / broker from replicas").error()).startsWith("Division by zero");
         assertThat(answer("select " + "(1+".repeat(20_000)).error()).isEqualTo("the query is nested too deeply");
