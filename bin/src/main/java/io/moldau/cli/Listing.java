@@ -20,6 +20,9 @@ public final class Listing {
     private static final String GAP = "  ";
     private static final String NOTHING = "-";
 
+    /** A longer value shifts the rest of its own line: one client id of 32 KiB must not pad every row to that width. */
+    private static final int MAX_ALIGNED_CHARS = 300;
+
     private final List<String> columns;
     private final List<List<@Nullable Object>> rows = new ArrayList<>();
 
@@ -45,6 +48,18 @@ public final class Listing {
         items.map(view.projection(names))
                 .forEach(row -> listing.row(row.values().toArray()));
         return listing;
+    }
+
+    /** This listing with a further column, whose values come from {@code items}: one item for each row. */
+    public <T> Listing with(String column, List<T> items, View.Getter<T, ?> value) {
+        Listing wider =
+                new Listing(Stream.concat(columns.stream(), Stream.of(column)).toArray(String[]::new));
+        for (int i = 0; i < rows.size(); i++) {
+            List<@Nullable Object> row = new ArrayList<>(rows.get(i));
+            row.add(value.get(items.get(i)));
+            wider.rows.add(row);
+        }
+        return wider;
     }
 
     /** Replaces the unknown values of a column. */
@@ -94,13 +109,15 @@ public final class Listing {
         }
         List<List<String>> lines = new ArrayList<>();
         lines.add(columns.stream()
-                .map(c -> c.replace('_', '-').toUpperCase(Locale.ROOT))
+                .map(c -> text(c.replace('_', '-').toUpperCase(Locale.ROOT)))
                 .toList());
         rows.forEach(row -> lines.add(row.stream().map(Listing::text).toList()));
         int[] widths = new int[columns.size()];
         for (List<String> line : lines) {
             for (int i = 0; i < widths.length; i++) {
-                widths[i] = Math.max(widths[i], line.get(i).length());
+                if (line.get(i).length() <= MAX_ALIGNED_CHARS) {
+                    widths[i] = Math.max(widths[i], line.get(i).length());
+                }
             }
         }
         List<String> table = new ArrayList<>();
@@ -108,7 +125,7 @@ public final class Listing {
             StringBuilder padded = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 padded.append(line.get(i))
-                        .append(" ".repeat(widths[i] - line.get(i).length()))
+                        .append(" ".repeat(Math.max(0, widths[i] - line.get(i).length())))
                         .append(GAP);
             }
             table.add(padded.toString().stripTrailing());

@@ -1,9 +1,11 @@
 package io.moldau.report;
 
 import io.moldau.admin.ConfigValue;
+import io.moldau.broker.snapshot.ConfigRow;
 import io.moldau.cli.Format;
 import io.moldau.cli.Listing;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Settings with their sources. */
 public final class ConfigReport {
@@ -12,13 +14,12 @@ public final class ConfigReport {
 
     /** One row for each setting. */
     public static Listing list(List<ConfigValue> values, Format format) {
-        Listing listing = new Listing("key", "value", "source");
-        for (ConfigValue value : values) {
-            listing.row(
-                    value.name(),
-                    value.sensitive() && format == Format.TEXT ? "[hidden]" : value.value(),
-                    value.source().shownAs());
-        }
-        return listing;
+        Stream<ConfigRow> rows = values.stream()
+                .map(each -> new ConfigRow(
+                        null,
+                        each.name(),
+                        each.sensitive() && format == Format.TEXT ? "[hidden]" : each.value(),
+                        each.source()));
+        return Listing.of(ConfigRow.VIEW, rows, "key", "value", "source");
     }
 }

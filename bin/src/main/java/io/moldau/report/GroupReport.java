@@ -6,6 +6,7 @@ import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
 import io.moldau.broker.snapshot.GroupRow;
+import io.moldau.broker.snapshot.MemberRow;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.TopicPartition;
@@ -52,11 +53,23 @@ public record GroupReport(
 
     /** One row for each member. */
     public Listing members() {
-        Listing members = new Listing("member", "instance", "client", "host", "partitions");
-        for (MemberDescription member : group.members()) {
-            members.row(member.memberId(), member.instanceId(), member.clientId(), member.host(), member.assignment());
-        }
-        return members;
+        List<MemberRow> rows = group.members().stream()
+                .map(each -> new MemberRow(
+                        group.listing().group(),
+                        each.memberId(),
+                        each.instanceId(),
+                        each.clientId(),
+                        each.host(),
+                        each.assignment()))
+                .toList();
+        return Listing.of(
+                        MemberRow.VIEW,
+                        rows.stream(),
+                        "member_id as member",
+                        "instance_id as instance",
+                        "client_id as client",
+                        "host")
+                .with("partitions", rows, MemberRow::assignment);
     }
 
     /** One row for each partition. */

@@ -41,6 +41,19 @@ class ListingTest {
     }
 
     @Test
+    void aTerminalSeesNoControlCharactersOfHeadings() {
+        assertThat(new Listing("a\u001b[2J").row(1).lines()).containsExactly("A\\x1b[2J", "1");
+    }
+
+    @Test
+    void oneHugeValueDoesNotWidenTheOtherRows() {
+        String huge = "x".repeat(30_000);
+
+        assertThat(new Listing("client", "n").row(huge, 1).row("a", 2).lines())
+                .containsExactly("CLIENT  N", huge + "  1", "a       2");
+    }
+
+    @Test
     void aRowHasAValueForEachColumn() {
         assertThatThrownBy(() -> new Listing("a", "b").row(1)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -2,6 +2,8 @@ package io.moldau.cli.txn;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.TransactionDescription;
+import io.moldau.admin.TransactionListing;
+import io.moldau.broker.snapshot.TransactionRow;
 import io.moldau.cli.AdminCommand;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
@@ -11,8 +13,10 @@ import io.moldau.cli.FormatOption;
 import io.moldau.cli.Listing;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.api.TopicPartition;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -40,27 +44,33 @@ public final class TxnDescribe extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         TransactionDescription found = find(admin);
-        new Listing(
+        TransactionListing listed = found.listing();
+        TransactionRow row = new TransactionRow(
+                id,
+                listed.coordinator(),
+                listed.state(),
+                listed.producerId(),
+                found.producerEpoch(),
+                found.partitions().size(),
+                found.timeoutMs(),
+                found.startMs(),
+                null);
+        Listing.of(
+                        TransactionRow.VIEW,
+                        Stream.of(row),
                         "transactional_id",
                         "state",
                         "producer_id",
                         "producer_epoch",
-                        "coordinator",
-                        "timeout_ms",
-                        "open_ms",
-                        "partitions")
-                .row(
-                        id,
-                        found.listing().state(),
-                        found.listing().producerId(),
-                        found.producerEpoch(),
-                        found.listing().coordinator(),
-                        found.timeoutMs(),
-                        found.listing().isOpen() && found.startMs() >= 0 ? clock.millis() - found.startMs() : null,
-                        found.partitions().stream()
-                                .map(TopicPartition::toString)
-                                .toList())
+                        "broker as coordinator",
+                        "timeout_ms")
+                .with("open_ms", List.of(found), this::openMs)
+                .with("partitions", List.of(found), TransactionDescription::partitions)
                 .print(format.format(), console.out());
+    }
+
+    private @Nullable Long openMs(TransactionDescription found) {
+        return found.listing().isOpen() && found.startMs() >= 0 ? clock.millis() - found.startMs() : null;
     }
 
     private TransactionDescription find(Admin admin) {

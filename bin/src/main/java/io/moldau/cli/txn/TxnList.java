@@ -3,6 +3,7 @@ package io.moldau.cli.txn;
 import io.moldau.admin.Admin;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.TransactionListing;
+import io.moldau.broker.snapshot.TransactionRow;
 import io.moldau.cli.AdminCommand;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.ClusterOptions.AdminFactory;
@@ -10,6 +11,7 @@ import io.moldau.cli.Console;
 import io.moldau.cli.FormatOption;
 import io.moldau.cli.Listing;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,19 +33,27 @@ public final class TxnList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        Listing listing = new Listing("transactional_id", "state", "producer_id", "coordinator");
+
         PartialResult<List<TransactionListing>> transactions =
                 ClusterOptions.await(admin.transactions().list());
-        transactions.found().stream().filter(each -> !open || each.isOpen()).forEach(each -> row(listing, each));
-        listing.print(format.format(), console.out());
+        Stream<TransactionRow> rows = transactions.found().stream()
+                .filter(each -> !open || each.isOpen())
+                .map(TxnList::row);
+        Listing.of(TransactionRow.VIEW, rows, "transactional_id", "state", "producer_id", "broker as coordinator")
+                .print(format.format(), console.out());
         transactions.checkComplete();
     }
 
-    private static void row(Listing listing, TransactionListing transaction) {
-        listing.row(
-                transaction.transactionalId(),
-                transaction.state(),
-                transaction.producerId(),
-                transaction.coordinator());
+    private static TransactionRow row(TransactionListing listed) {
+        return new TransactionRow(
+                listed.transactionalId(),
+                listed.coordinator(),
+                listed.state(),
+                listed.producerId(),
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 }

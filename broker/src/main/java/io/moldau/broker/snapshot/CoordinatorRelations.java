@@ -52,10 +52,11 @@ public final class CoordinatorRelations {
                 ofGroups(MemberRow.VIEW, CoordinatorRelations::membersOf),
                 ofGroups(assignments(), CoordinatorRelations::assignmentsOf),
                 new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)),
-                new Source<>(
-                        transactions(),
+                Source.derived(
+                        TransactionRow.VIEW,
                         Scope.EACH_BROKER,
-                        () -> collect(transactions, coordinator -> coordinator.list(any -> true))));
+                        () -> collect(transactions, coordinator -> coordinator.list(any -> true)),
+                        all -> all.stream().map(this::transaction)));
     }
 
     private <T> Source<T> ofGroups(View<T> view, Function<GroupStatus, Stream<T>> rows) {
@@ -138,37 +139,17 @@ public final class CoordinatorRelations {
                         row -> row.committed().commitTimestampMs());
     }
 
-    private View<Listed> transactions() {
-        return View.<Listed>named("transactions", "A transactional id with its latest transaction")
-                .text("transactional_id", "The transactional.id of the producer", Listed::id)
-                .integer("broker", "Its coordinator", row -> brokerId)
-                .text(
-                        "state",
-                        "Such as Empty, Ongoing, PrepareCommit or CompleteAbort",
-                        row -> row.metadata().state().shownAs())
-                .integer(
-                        "producer_id",
-                        "The id of the producer",
-                        row -> row.metadata().producer().id())
-                .integer(
-                        "producer_epoch",
-                        "Its epoch",
-                        row -> row.metadata().producer().epoch())
-                .integer(
-                        "partitions",
-                        "How many partitions the open transaction has",
-                        row -> row.metadata().partitions().size())
-                .integer(
-                        "timeout_ms",
-                        "How long a transaction may last",
-                        row -> row.metadata().timeoutMs())
-                .timestamp(
-                        "started_at",
-                        "When the latest transaction began",
-                        row -> row.metadata().startMs())
-                .timestamp(
-                        "updated_at",
-                        "When the state last changed",
-                        row -> row.metadata().updateMs());
+    private TransactionRow transaction(Listed listed) {
+        var latest = listed.metadata();
+        return new TransactionRow(
+                listed.id(),
+                brokerId,
+                latest.state().shownAs(),
+                latest.producer().id(),
+                (int) latest.producer().epoch(),
+                latest.partitions().size(),
+                latest.timeoutMs(),
+                latest.startMs(),
+                latest.updateMs());
     }
 }

@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One member of a group; {@link #VIEW} explains the components. */
-record MemberRow(
+public record MemberRow(
         String group,
         String memberId,
         @Nullable String instanceId,
         String clientId,
         String host,
         List<TopicPartition> assignment) {
-    static final View<MemberRow> VIEW = View.<MemberRow>named("members", "A member of a group")
+    public static final View<MemberRow> VIEW = View.<MemberRow>named("members", "A member of a group")
             .text("group_id", "The name of the group", MemberRow::group)
             .text("member_id", "The id that the coordinator gave it", MemberRow::memberId)
             .text("instance_id", "The group.instance.id of a static member", MemberRow::instanceId)

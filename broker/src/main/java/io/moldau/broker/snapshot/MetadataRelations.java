@@ -158,7 +158,8 @@ public final class MetadataRelations {
     }
 
     private Stream<ConfigRow> settings(String topic) {
-        return configs.of(topic).settings().entries().stream().map(entry -> new ConfigRow(topic, entry));
+        return configs.of(topic).settings().entries().stream()
+                .map(entry -> new ConfigRow(topic, entry.key().name(), entry.value(), entry.source()));
     }
 
     private Stream<PartitionRow> partitions(TopicMetadata topic) {
