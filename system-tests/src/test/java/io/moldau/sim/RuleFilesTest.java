@@ -37,7 +37,7 @@ class RuleFilesTest {
         return answer.getNow("no answer");
     }
 
-    /** The rows of a relation as a query on another broker than the controller gets them, or why it does not. */
+    /** The rows of a relation as a query on another broker than the controller gets them, and why any are missing. */
     private String query(String name) {
         RelationGraph relations = cluster.broker(cluster.other()).relations();
         Source<?> source = relations.catalog().sources().get(name);
@@ -47,10 +47,8 @@ class RuleFilesTest {
         CompletableFuture<Gathered> answer = new CompletableFuture<>();
         relations.gatherer().gather(List.of(source.relation()), LIMIT_MS, answer::complete);
         world.runUntil(answer::isDone, LIMIT_MS, name);
-        return (answer.join().missing().isEmpty()
-                        ? answer.join().rows(name)
-                        : answer.join().missing())
-                .toString();
+        Gathered gathered = answer.join();
+        return gathered.rows(name) + String.join("", gathered.missing().values());
     }
 
     @Test
@@ -93,7 +91,7 @@ class RuleFilesTest {
         cluster.awaitCompleteCheck();
         paused.pause();
         world.runUntil(() -> !cluster.report().isComplete(), 5_000, "a gap");
-        assertThat(query("sizes")).isEqualTo("[[orders, 4]]");
+        assertThat(query("sizes")).startsWith("[[orders, 4]]").contains("broker " + paused.id() + " is missing");
         assertThat(query("leader_in_isr"))
                 .contains("broker " + paused.id() + " is missing: it has not answered in time");
         paused.resume();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param capturedAtMs when the capture began, by that broker's wall clock; −1 if the fragment is missing
  * @param rows in no order; empty if the fragment is missing
- * @param failure why the fragment is missing, or null
+ * @param failure why the fragment or a part of it is missing, or null
  */
 public record Fragment(
         String relation,

@@ -108,15 +108,21 @@ public final class LocalFragments {
 
     private <T> void capture(Source<T> source, WantedRelation wanted, RowBudget budget, Consumer<Fragment> done) {
         long nowMs = clock.wallMs();
-        BiConsumer<@Nullable List<Row>, @Nullable Throwable> finish = (rows, error) -> done.accept(
-                rows == null
-                        ? Fragment.missing(wanted.name(), brokerId, reason(error))
-                        : new Fragment(wanted.name(), brokerId, nowMs, rows, null));
+        BiConsumer<@Nullable Fragment, @Nullable Throwable> finish = (fragment, error) ->
+                done.accept(fragment == null ? Fragment.missing(wanted.name(), brokerId, reason(error)) : fragment);
         var unused = CompletableFuture.completedFuture(source.capture())
                 .thenCompose(capture -> capture.begin())
                 .whenComplete((items, error) -> {
                     if (error == null) {
-                        background.run(() -> rows(source.view(), items, wanted, budget), loop, finish);
+                        background.run(
+                                () -> new Fragment(
+                                        wanted.name(),
+                                        brokerId,
+                                        nowMs,
+                                        rows(source.view(), items, wanted, budget),
+                                        items instanceof Source.Partial<?> partial ? partial.reason() : null),
+                                loop,
+                                finish);
                     } else {
                         finish.accept(null, error);
                     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.relations;
 
 import io.moldau.broker.acl.Permission;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -37,6 +38,18 @@ public record Source<T>(View<T> view, Scope scope, List<Permission> permissions,
          *     the user why the rows are missing
          */
         CompletableFuture<? extends Iterable<T>> begin();
+    }
+
+    /**
+     * What a capture yields if it has only some of its items.
+     *
+     * @param reason tells the user why others may be missing
+     */
+    public record Partial<T>(Iterable<T> items, String reason) implements Iterable<T> {
+        @Override
+        public Iterator<T> iterator() {
+            return items.iterator();
+        }
     }
 
     /** A source that needs no further permission. */

@@ -1,6 +1,7 @@
 package io.moldau.broker.rules;
 
 import io.moldau.broker.relations.Row;
+import io.moldau.broker.relations.Source;
 import io.moldau.broker.rules.datalog.Declaration;
 import io.moldau.broker.rules.datalog.Derived;
 import io.moldau.protocol.api.ApiException;
@@ -76,21 +77,17 @@ public record RuleReport(List<Derived> relations, List<String> gaps) {
     }
 
     /**
-     * The rows of a relation, for a query.
+     * The rows of a relation, for a query; partial if the sample has gaps.
      *
-     * @throws ApiException if they are unknown, or if their absence would claim that an unchecked invariant holds
+     * @throws ApiException if they are unknown
      */
     Iterable<Row> rowsOf(Declaration declaration) {
         Derived derived = find(declaration.name()).orElseThrow(() -> unavailable(String.join("; ", gaps)));
         if (derived.failure() != null) {
             throw unavailable(derived.failure());
         }
-        if (declaration.purpose() == Declaration.Purpose.INVARIANT
-                && derived.rows().isEmpty()
-                && !gaps.isEmpty()) {
-            throw unavailable(String.join("; ", gaps));
-        }
-        return () -> derived.rows().stream().map(Conversions::row).iterator();
+        Iterable<Row> rows = () -> derived.rows().stream().map(Conversions::row).iterator();
+        return gaps.isEmpty() ? rows : new Source.Partial<>(rows, "its rules did not see everything: " + gaps.get(0));
     }
 
     private static ApiException unavailable(String reason) {
