@@ -107,7 +107,7 @@ public final class Broker {
         GroupCoordinatorKind groupKind = new GroupCoordinatorKind(config.groups(), ports.clock(), ports::random);
         this.groups = new Coordinators<>(groupKind, config.coordinator(), ports.partitionLoops(), ports.clock());
         Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
-        this.relations = new RelationGraph(id, config, ports, dialer, metadata, configs.broker());
+        this.relations = new RelationGraph(id, configs.broker(), ports, dialer, metadata);
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
         this.auditor = new Auditor(
                 config.storage().audit(),

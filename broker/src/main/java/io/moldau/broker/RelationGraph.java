@@ -48,13 +48,8 @@ public final class RelationGraph {
     private final LocalChanges changes;
     private final Rules rules;
 
-    RelationGraph(
-            int brokerId,
-            BrokerConfig config,
-            BrokerPorts ports,
-            Dialer dialer,
-            MetadataCache metadata,
-            CurrentBrokerConfig current) {
+    RelationGraph(int brokerId, CurrentBrokerConfig current, BrokerPorts ports, Dialer dialer, MetadataCache metadata) {
+        BrokerConfig config = current.get();
         this.brokerId = brokerId;
         this.ports = ports;
         this.network = config.network();
@@ -82,6 +77,7 @@ public final class RelationGraph {
                 metadata::image,
                 dialer,
                 network.interBrokerListener(),
+                ports.background(),
                 ports.jobThreads(),
                 ports.random(),
                 ports.heapBytes());
@@ -117,7 +113,7 @@ public final class RelationGraph {
                                 .sources(),
                         StrayRelations.sources(
                                 brokerId,
-                                () -> StrayFiles.find(parts.logs(), ports.jobThreads(), loop),
+                                () -> StrayFiles.find(parts.logs(), ports.background(), loop),
                                 parts.control().controller()::image),
                         new CoordinatorRelations(
                                         brokerId,

@@ -23,10 +23,10 @@ final class RulesCost {
     private static final String WRITTEN = System.getProperty("moldau.written", "0,1000");
     private static final int SECONDS = Integer.getInteger("moldau.seconds", 60);
     private static final int INTERVAL_MS = 2_000;
-    private static final int WARM_UP_INTERVAL_MS = 200;
+    private static final int WARM_UP_INTERVAL_MS = 100;
 
     /** The first samples after a change of the interval carry all rows. */
-    private static final int SETTLE_SECONDS = 10;
+    private static final int SETTLE_SECONDS = 4;
 
     private final Cluster cluster;
     private final KafkaProducer<byte[], byte[]> producer;

@@ -52,7 +52,7 @@ public final class LocalChanges {
         Map<String, List<Row>> base =
                 last != null && last.sampleId() == request.baseSampleId() ? last.rows() : Map.of();
         Map<String, List<Row>> current = new HashMap<>();
-        context.jobThreads()
+        context.background()
                 .run(
                         () -> captured.stream()
                                 .map(fragment -> changes(fragment, base, current))

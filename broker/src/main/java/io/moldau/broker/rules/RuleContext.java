@@ -6,6 +6,8 @@ import io.moldau.config.RulesConfig;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Dialer;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -14,7 +16,6 @@ import java.util.random.RandomGenerator;
  *
  * @param dialer for connections to other brokers; its loop is the controller loop
  * @param listener the inter-broker listener
- * @param jobThreads compile and evaluate the rules
  */
 public record RuleContext(
         int brokerId,
@@ -23,12 +24,21 @@ public record RuleContext(
         Supplier<MetadataImage> metadata,
         Dialer dialer,
         String listener,
+        Background background,
         Background jobThreads,
         RandomGenerator random,
         long heapBytes) {
     /** The settings in force. */
     RulesConfig config() {
         return configs.get();
+    }
+
+    /**
+     * Where rules are compiled and evaluated. The shipped invariants take little time and should not wait on a busy
+     * machine; loaded files may take long, and must not hold up the flushes of logs.
+     */
+    Background threadsFor(Map<String, String> files) {
+        return Set.of(RuleSet.INVARIANTS).containsAll(files.keySet()) ? background : jobThreads;
     }
 
     Loop loop() {

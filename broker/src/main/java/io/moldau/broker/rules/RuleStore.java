@@ -110,7 +110,7 @@ final class RuleStore implements Feed {
     private CompletableFuture<RuleSet> compile(Map<String, String> files) {
 
         CompletableFuture<RuleSet> compiled = new CompletableFuture<>();
-        context.jobThreads().run(() -> RuleSet.compile(files, builtIn.get()), context.loop(), (rules, error) -> {
+        context.threadsFor(files).run(() -> RuleSet.compile(files, builtIn.get()), context.loop(), (rules, error) -> {
             if (error == null) {
                 compiled.complete(rules);
             } else {

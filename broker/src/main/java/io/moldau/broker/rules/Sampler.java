@@ -6,6 +6,7 @@ import io.moldau.broker.rules.datalog.Budget;
 import io.moldau.broker.rules.datalog.Signature;
 import io.moldau.config.RulesConfig;
 import io.moldau.protocol.message.FetchChangesRequest.SampledRelation;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
@@ -38,6 +39,7 @@ final class Sampler {
     private final RuleContext context;
     private final LocalChanges local;
     private final Evaluator evaluator;
+    private final Background threads;
     private final List<SampledRelation> ofController = new ArrayList<>();
     private final List<SampledRelation> ofEachBroker = new ArrayList<>();
     private final SortedMap<Integer, SampledBroker> brokers = new TreeMap<>();
@@ -48,6 +50,7 @@ final class Sampler {
     Sampler(RuleContext context, LocalChanges local, RuleSet rules) {
         this.context = context;
         this.local = local;
+        this.threads = context.threadsFor(rules.files());
         RulesConfig config = context.config();
         this.evaluator = new Evaluator(
                 rules.program(),
@@ -83,7 +86,7 @@ final class Sampler {
             open.end();
             Map<Integer, SampledBroker.Contribution> sample = new TreeMap<>();
             brokers.forEach((id, broker) -> sample.put(id, broker.take()));
-            context.jobThreads().run(() -> evaluator.evaluate(sample), context.loop(), done);
+            threads.run(() -> evaluator.evaluate(sample), context.loop(), done);
         });
         Loop.Timer deadline = context.loop().schedule(context.config().intervalMs(), end);
         Gather.each(context.loop(), List.copyOf(brokers.entrySet()), this::request, (List<Boolean> all) -> {
