@@ -113,7 +113,7 @@ public final class RelationGraph {
                                 .sources(),
                         StrayRelations.sources(
                                 brokerId,
-                                () -> StrayFiles.find(parts.logs(), ports.background(), loop),
+                                new StrayFiles(parts.logs(), ports.background(), loop, ports.clock())::find,
                                 parts.control().controller()::image),
                         new CoordinatorRelations(
                                         brokerId,

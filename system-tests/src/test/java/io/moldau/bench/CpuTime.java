@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Processor time of processes on Linux. */
 public final class CpuTime {
@@ -18,6 +19,20 @@ public final class CpuTime {
     private static final int SYSTEM = 12;
 
     private CpuTime() {}
+
+    /** Seconds that a JVM has used so far, without its compiler threads. */
+    static double secondsWithoutCompilers(long pid) throws IOException {
+        long nanos = 0;
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            for (Path thread : threads.toList()) {
+                if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                    nanos += Long.parseLong(
+                            Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+                }
+            }
+        }
+        return secondsOf(List.of(pid)) - nanos / 1e9;
+    }
 
     /** Seconds that these processes have used so far, in user and system mode. */
     public static double secondsOf(Collection<Long> pids) throws IOException {

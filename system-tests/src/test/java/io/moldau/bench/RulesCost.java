@@ -3,7 +3,6 @@ package io.moldau.bench;
 import io.moldau.process.Cluster;
 import io.moldau.process.MoldauCommand;
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +14,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Measures the processor time of the invariants: that of three brokers with them, minus that of the same processes
- * without them. Every partition has three replicas; a varying number of partitions gets one record in each sample.
+ * without them. Every partition has three replicas; a varying number of partitions gets one record in each sample. The
+ * JIT compilers do not count: they are still busy after so short a warm-up.
  */
 final class RulesCost {
     private static final int PARTITIONS = Integer.getInteger("moldau.partitions", 10_000);
@@ -61,7 +61,7 @@ final class RulesCost {
                 Stream.of(WRITTEN.split(",", -1)).map(Integer::valueOf).toList()) {
             measure(WARM_UP_INTERVAL_MS, written);
             double[] with = measure(INTERVAL_MS, written);
-            moldau("invariants");
+            moldau("invariants", "--wait", "600");
             double[] without = measure(0, written);
             for (int i = 0; i < with.length; i++) {
                 System.out.printf(
@@ -94,7 +94,7 @@ final class RulesCost {
     private double[] cpuSeconds() throws IOException {
         double[] seconds = new double[cluster.ids().size()];
         for (int id : cluster.ids()) {
-            seconds[id - 1] = CpuTime.secondsOf(List.of(cluster.broker(id).pid()));
+            seconds[id - 1] = CpuTime.secondsWithoutCompilers(cluster.broker(id).pid());
         }
         return seconds;
     }

@@ -61,12 +61,18 @@ final class AuthorizingCluster {
     int broker = 1;
 
     AuthorizingCluster(int brokers) {
+        this(brokers, 0);
+    }
+
+    AuthorizingCluster(int brokers, int rulesIntervalMs) {
         world.timeline().afterEachEvent(() -> {}); // the client may act as a controller, which breaks the invariants
         world.addBrokers(
                 brokers,
                 Map.of(
                         "authorizer.class.name",
                         "kafka.security.authorizer.AclAuthorizer",
+                        "moldau.rules.interval.ms",
+                        Integer.toString(rulesIntervalMs),
                         "default.replication.factor",
                         Integer.toString(brokers),
                         "min.insync.replicas",

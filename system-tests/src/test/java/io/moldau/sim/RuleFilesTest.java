@@ -4,11 +4,16 @@ import static io.moldau.sim.RuledCluster.LIMIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.RelationGraph;
+import io.moldau.broker.acl.Permission;
 import io.moldau.broker.relations.Gathered;
 import io.moldau.broker.relations.Source;
 import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AlterRulesRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,6 +75,26 @@ class RuleFilesTest {
         assertThat(query("sizes")).isEqualTo("[[orders, 2]]");
         assertThat(alter("b", null, false)).isEqualTo("done");
         assertThat(query("big")).isEqualTo("unknown");
+    }
+
+    @Test
+    void theExampleOfTheGuideWorks() throws IOException {
+        String guide = Files.readString(Path.of("../broker/RULES.md"));
+        world.operator().createTopic("single", 1, 1, Map.of());
+        world.operator().createTopic("tmp", 1, 1, Map.of());
+        assertThat(alter("shop.rules", guide.split("```prolog", -1)[1].split("```", -1)[0], false))
+                .isEqualTo("done");
+        assertThat(RuledCluster.violations(world)).containsExactly("replicated topic=single");
+    }
+
+    @Test
+    void onlyAClientThatMayAlterTheClusterSeesTextsAndViolations() throws IOException {
+        AuthorizingCluster secured = new AuthorizingCluster(1, 2_000);
+        secured.world.broker(1).disk().createDirectory("secret-0");
+        secured.world.runFor(5_000);
+        assertThat(secured.ask(ApiKey.DESCRIBE_RULES, 0, "")).contains("secret-0", ":-");
+        secured.allowOnly(Permission.DESCRIBE_CLUSTER);
+        assertThat(secured.ask(ApiKey.DESCRIBE_RULES, 0, "")).contains("rows=1").doesNotContain("secret-0", ":-");
     }
 
     @Test

@@ -96,6 +96,9 @@ public final class LocalFragments {
                     Source<?> source = sources.remove(wanted.name());
                     if (source == null) {
                         captured.accept(Fragment.missing(wanted.name(), brokerId, "it does not have this relation"));
+                    } else if (source.cache() != null
+                            && source.cache().relation().columnNames().containsAll(wanted.columns())) {
+                        capture(source.cache(), wanted, budget, captured);
                     } else {
                         capture(source, wanted, budget, captured);
                     }

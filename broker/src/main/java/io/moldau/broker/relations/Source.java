@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides this broker's rows of a relation.
@@ -15,9 +16,15 @@ import java.util.stream.Stream;
  * resources in the columns {@code topic}, {@code group_id} and {@code transactional_id}.
  *
  * @param permissions what a client needs besides: on the cluster, or on the resource in one of those columns
+ * @param cache see {@link #caching}
  * @param <T> the immutable object behind one row
  */
-public record Source<T>(View<T> view, Scope scope, List<Permission> permissions, Capture<T> capture) {
+public record Source<T>(
+        View<T> view,
+        Scope scope,
+        List<Permission> permissions,
+        Capture<T> capture,
+        @Nullable Source<Row> cache) {
     /** Which brokers have the rows of a relation. */
     public enum Scope {
         /** Each broker has its own rows, and the relation is their union. */
@@ -54,7 +61,7 @@ public record Source<T>(View<T> view, Scope scope, List<Permission> permissions,
 
     /** A source that needs no further permission. */
     public Source(View<T> view, Scope scope, Capture<T> capture) {
-        this(view, scope, List.of(), capture);
+        this(view, scope, List.of(), capture, null);
     }
 
     /**
@@ -79,7 +86,22 @@ public record Source<T>(View<T> view, Scope scope, List<Permission> permissions,
                 view,
                 scope,
                 Stream.concat(permissions.stream(), Stream.of(permission)).toList(),
-                capture);
+                capture,
+                cache);
+    }
+
+    /**
+     * This source with a cheaper way to some of its columns, for readers that come often.
+     *
+     * @param rows captures these columns, as current as ever, and reuses the rows that have not changed
+     */
+    public Source<T> caching(List<String> columns, Capture<Row> rows) {
+        return new Source<>(
+                view,
+                scope,
+                permissions,
+                capture,
+                new Source<>(View.ofRows(relation().select(columns)), scope, rows));
     }
 
     /** The relation with all its columns. */

@@ -23,15 +23,17 @@ public final class View<T> {
 
     private final Relation relation;
     private final List<Getter<T, ?>> getters;
+    private final boolean isOfRows;
 
-    private View(Relation relation, List<Getter<T, ?>> getters) {
+    private View(Relation relation, List<Getter<T, ?>> getters, boolean isOfRows) {
+        this.isOfRows = isOfRows;
         this.relation = relation;
         this.getters = getters;
     }
 
     /** A view without columns. */
     public static <T> View<T> named(String name, String meaning) {
-        return new View<>(new Relation(name, meaning, List.of()), List.of());
+        return new View<>(new Relation(name, meaning, List.of()), List.of(), false);
     }
 
     /** The view of rows that already have the columns of a relation. */
@@ -40,7 +42,8 @@ public final class View<T> {
                 relation,
                 IntStream.range(0, relation.columns().size())
                         .<Getter<Row, ?>>mapToObj(column -> row -> row.get(column))
-                        .toList());
+                        .toList(),
+                true);
     }
 
     /** Adds a column of whole numbers. */
@@ -96,7 +99,7 @@ public final class View<T> {
         columns.add(column);
         List<Getter<T, ?>> all = new ArrayList<>(getters);
         all.add(getter);
-        return new View<>(new Relation(relation.name(), relation.meaning(), columns), all);
+        return new View<>(new Relation(relation.name(), relation.meaning(), columns), all, false);
     }
 
     /** The relation that this view defines. */
@@ -110,6 +113,9 @@ public final class View<T> {
      */
     public Function<T, Row> projection(List<String> columns) {
         int[] indexes = columns.stream().mapToInt(relation::indexOf).toArray();
+        if (isOfRows && columns.equals(relation.columnNames())) {
+            return Row.class::cast;
+        }
         return item -> {
             @Nullable Object[] values = new Object[indexes.length];
             for (int i = 0; i < values.length; i++) {

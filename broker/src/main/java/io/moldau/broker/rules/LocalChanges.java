@@ -52,10 +52,11 @@ public final class LocalChanges {
         Map<String, List<Row>> base =
                 last != null && last.sampleId() == request.baseSampleId() ? last.rows() : Map.of();
         Map<String, List<Row>> current = new HashMap<>();
+        captured.forEach(fragment -> current.put(fragment.relation(), fragment.rows()));
         context.background()
                 .run(
                         () -> captured.stream()
-                                .map(fragment -> changes(fragment, base, current))
+                                .map(fragment -> changes(fragment, base))
                                 .toList(),
                         context.loop(),
                         (changes, error) -> {
@@ -69,10 +70,9 @@ public final class LocalChanges {
                         });
     }
 
-    private static RelationChanges changes(
-            Fragment fragment, Map<String, List<Row>> base, Map<String, List<Row>> current) {
+    private static RelationChanges changes(Fragment fragment, Map<String, List<Row>> base) {
         RowDiff diff = RowDiff.between(base.getOrDefault(fragment.relation(), List.of()), fragment.rows());
-        current.put(fragment.relation(), diff.after());
+
         return new RelationChanges(
                 fragment.relation(),
                 fragment.failure(),

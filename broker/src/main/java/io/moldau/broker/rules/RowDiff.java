@@ -6,22 +6,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/**
- * The difference between two lists of rows, whatever their order.
- *
- * @param after the second list, with the objects of the first where they are equal: the new objects then die young
- */
-record RowDiff(List<Row> removed, List<Row> added, List<Row> after) {
+/** The difference between two lists of rows, whatever their order. */
+record RowDiff(List<Row> removed, List<Row> added) {
     /**
      * Owners mostly list their rows in the same order, so only rows that differ from the one in their place are hashed.
      */
     static RowDiff between(List<Row> before, List<Row> after) {
-        RowDiff diff = new RowDiff(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(after));
+        RowDiff diff = new RowDiff(new ArrayList<>(), new ArrayList<>());
         Map<Tuple, Integer> copies = new LinkedHashMap<>();
         for (int i = 0; i < Math.max(before.size(), after.size()); i++) {
-            if (i < before.size() && i < after.size() && before.get(i).equals(after.get(i))) {
-                diff.after.set(i, before.get(i));
+            if (i < before.size() && i < after.size() && Objects.equals(before.get(i), after.get(i))) {
                 continue;
             }
             if (i < before.size()) {

@@ -7,6 +7,7 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.metadata.TopicMetadata;
+import io.moldau.broker.relations.Row;
 import io.moldau.broker.relations.Source;
 import io.moldau.broker.relations.Source.Scope;
 import io.moldau.broker.relations.View;
@@ -65,6 +66,14 @@ public final class MetadataRelations {
             .integers("before", "The brokers in that role before the change", MetadataEvent::before)
             .integers("after", "The brokers in that role after it", MetadataEvent::after);
 
+    /** The columns of partitions that the invariants read; they depend on the image alone. */
+    private static final List<String> CACHED_COLUMNS =
+            List.of("topic", "partition", "leader", "leader_epoch", "replicas", "isr");
+
+    private record CachedPartitions(MetadataImage image, List<Row> rows) {}
+
+    private volatile CachedPartitions cached = new CachedPartitions(MetadataImage.EMPTY, List.of());
+
     private final Supplier<MetadataImage> metadata;
     private final TopicConfigs configs;
     private final MetadataHistory history;
@@ -101,8 +110,13 @@ public final class MetadataRelations {
                                 image -> image.topics().keySet().stream().flatMap(this::settings))
                         .requiring(Permission.DESCRIBE_TOPIC_CONFIGS),
                 ofImage(
-                        PartitionRow.VIEW,
-                        image -> image.topics().values().stream().flatMap(this::partitions)),
+                                PartitionRow.VIEW,
+                                image -> image.topics().values().stream().flatMap(this::partitions))
+                        .caching(
+                                CACHED_COLUMNS,
+                                () -> completeImage()
+                                        .<Iterable<Row>>thenApply(image ->
+                                                () -> cachedPartitions(image).iterator())),
                 new Source<>(EVENTS, Scope.ANY_BROKER, () -> CompletableFuture.completedFuture(history.events())));
     }
 
@@ -160,6 +174,21 @@ public final class MetadataRelations {
     private Stream<ConfigRow> settings(String topic) {
         return configs.of(topic).settings().entries().stream()
                 .map(entry -> new ConfigRow(topic, entry.key().name(), entry.value(), entry.source()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals would compare every partition
+    private List<Row> cachedPartitions(MetadataImage image) {
+        CachedPartitions known = cached;
+        if (known.image() != image) {
+            known = new CachedPartitions(
+                    image,
+                    image.topics().values().stream()
+                            .flatMap(this::partitions)
+                            .map(PartitionRow.VIEW.projection(CACHED_COLUMNS))
+                            .toList());
+            cached = known;
+        }
+        return known.rows();
     }
 
     private Stream<PartitionRow> partitions(TopicMetadata topic) {

@@ -55,7 +55,8 @@ public final class ReplicaRelations {
     /** The sources, for the catalog. */
     public List<Source<?>> sources() {
         return List.of(
-                new Source<>(replicas(), Scope.EACH_BROKER, this::scanReplicas),
+                new Source<>(replicas(), Scope.EACH_BROKER, this::scanReplicas)
+                        .caching(ReplicaCache.COLUMNS, new ReplicaCache(partitions, replicas(), loop)),
                 new Source<>(followers(), Scope.EACH_BROKER, () -> scan(Partition::followers)),
                 new Source<>(LogDirUsage.VIEW, Scope.EACH_BROKER, this::logDirs),
                 new Source<>(segments(), Scope.EACH_BROKER, () -> scan(ReplicaRelations::segmentsOf)),

@@ -37,11 +37,20 @@ final class ReplicaScan<T> {
      */
     static <T> void run(
             Partitions partitions, Function<Partition, List<T>> description, Loop replyLoop, Consumer<List<T>> done) {
+        runByShard(partitions, shard -> description, replyLoop, done);
+    }
+
+    /** The same with a description for each shard, which is made on the shard's loop. */
+    static <T> void runByShard(
+            Partitions partitions,
+            Function<PartitionShard, Function<Partition, List<T>>> descriptions,
+            Loop replyLoop,
+            Consumer<List<T>> done) {
         Gather.<PartitionShard, List<T>>each(
                 replyLoop,
                 partitions.shards(),
-                (shard, described) ->
-                        shard.loop().execute(() -> new ReplicaScan<>(shard, description, described).step()),
+                (shard, described) -> shard.loop()
+                        .execute(() -> new ReplicaScan<>(shard, descriptions.apply(shard), described).step()),
                 shards -> {
                     List<T> all = new ArrayList<>();
                     shards.forEach(all::addAll);

@@ -73,8 +73,8 @@ class QueriesTest {
     }
 
     private QueryResponse ask(View<String> view, Access access, Permission... needed) {
-        catalog.register(
-                () -> List.of(new Source<>(view, Source.Scope.EACH_BROKER, List.of(needed), CompletableFuture::new)));
+        catalog.register(() ->
+                List.of(new Source<>(view, Source.Scope.EACH_BROKER, List.of(needed), CompletableFuture::new, null)));
         CompletableFuture<QueryResponse> response = queries.answer(new QueryRequest("", 1), access);
         scheduler.advanceUntil(response::isDone, 1_000);
         return response.join();

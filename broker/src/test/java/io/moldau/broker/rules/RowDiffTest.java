@@ -24,7 +24,6 @@ class RowDiffTest {
         "abc, bcdd, a, dd"
     })
     void countsCopiesAndIgnoresOrder(String before, String after, String removed, String added) {
-        assertThat(RowDiff.between(rows(before), rows(after)))
-                .isEqualTo(new RowDiff(rows(removed), rows(added), rows(after)));
+        assertThat(RowDiff.between(rows(before), rows(after))).isEqualTo(new RowDiff(rows(removed), rows(added)));
     }
 }

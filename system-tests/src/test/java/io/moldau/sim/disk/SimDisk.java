@@ -214,7 +214,8 @@ public final class SimDisk implements Disk {
 
     @Override
     public long lastModifiedMs(String path) throws IOException {
-        return inode(path).modifiedMs();
+        // The log directory keeps no time, and always counts as just modified.
+        return path.isEmpty() ? clock.wallMs() : inode(path).modifiedMs();
     }
 
     @Override

@@ -50,7 +50,7 @@ public interface Disk {
     /** Bytes in a file. */
     long size(String path) throws IOException;
 
-    /** When the file's content last changed, in milliseconds since the epoch. */
+    /** When a file's content or the names in the log directory last changed, in milliseconds since the epoch. */
     long lastModifiedMs(String path) throws IOException;
 
     /** Sets the time that {@link #lastModifiedMs} returns. */

@@ -155,6 +155,11 @@ public final class LogStore {
         return dir == (log == null ? unopened.get(partition) : log.dir()) || queues.isBusy(partition);
     }
 
+    /** Grows whenever the creation or deletion of a log ends. */
+    long version() {
+        return queues.finishedTasks();
+    }
+
     /** What the cleaner did last. Any thread. */
     public CleanerState cleaner() {
         return cleaner.state();
@@ -223,10 +228,9 @@ public final class LogStore {
             return null;
         }
         LogDirFailure failure = LogDir.firstFailure(directories());
-        if (failure != null) {
-            return "it may be in a directory that is offline: " + failure.message();
-        }
-        return placement.refusal(replica);
+        return failure == null
+                ? placement.refusal(replica)
+                : "it may be in a directory that is offline: " + failure.message();
     }
 
     private void finish(

@@ -13,6 +13,8 @@ final class PartitionQueues {
     /** The tasks that wait, for each partition that has a task running. */
     private final Map<TopicPartition, ArrayDeque<Runnable>> waiting = new HashMap<>();
 
+    private long finishedTasks;
+
     /** Runs the task now, or once the tasks before it have {@link #finished}. */
     void enqueue(TopicPartition partition, Runnable task) {
         ArrayDeque<Runnable> queue = waiting.get(partition);
@@ -24,6 +26,10 @@ final class PartitionQueues {
         task.run();
     }
 
+    long finishedTasks() {
+        return finishedTasks;
+    }
+
     /** Whether a task of the partition is running. */
     boolean isBusy(TopicPartition partition) {
         return waiting.containsKey(partition);
@@ -31,6 +37,7 @@ final class PartitionQueues {
 
     /** The running task of the partition has ended. */
     void finished(TopicPartition partition) {
+        finishedTasks++;
         ArrayDeque<Runnable> queue = waiting.remove(partition);
         if (queue != null && !queue.isEmpty()) {
             Runnable next = queue.remove();
