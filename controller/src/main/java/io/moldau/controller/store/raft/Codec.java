@@ -63,6 +63,13 @@ public final class Codec {
         }
     }
 
+    /** Throws an {@link InvalidFrameException} with the violation unless a condition on decoded fields holds. */
+    public static void require(boolean condition, String violation) {
+        if (!condition) {
+            throw new InvalidFrameException(violation);
+        }
+    }
+
     public static InvalidFrameException unknown(String what, Object value) {
         return new InvalidFrameException("unknown " + what + " " + value);
     }

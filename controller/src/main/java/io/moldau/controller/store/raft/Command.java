@@ -18,8 +18,7 @@ sealed interface Command {
         return switch (type) {
             case OPEN -> new Open(Member.read(in), in.readInt64(), in.readInt32());
             case CLOSE -> new Close(in.readInt64());
-            case COMMIT ->
-                new Commit(in.readInt64(), in.readInt64(), Codec.list(in, ops -> Codec.list(ops, Commit::readOp)));
+            case COMMIT -> Commit.read(in);
             default -> throw Codec.unknown("command", type);
         };
     }
@@ -68,6 +67,20 @@ sealed interface Command {
             out.writeList(transactions, (ops, list) -> list.writeList(ops, Commit::writeOp));
         }
 
+        /** A larger command might be appended, and then fit into no request or no snapshot. */
+        private static Commit read(WireReader in) {
+            Commit commit =
+                    new Commit(in.readInt64(), in.readInt64(), Codec.list(in, ops -> Codec.list(ops, Commit::readOp)));
+            long bytes = commit.transactions.stream()
+                    .flatMap(List::stream)
+                    .mapToLong(StoreOp::sizeBytes)
+                    .sum();
+            Codec.require(
+                    bytes <= SessionRequests.MAX_BYTES && commit.transactions.size() <= SessionRequests.MAX_OPS,
+                    "too large a command");
+            return commit;
+        }
+
         private static void writeOp(StoreOp op, WireWriter out) {
             out.writeCompactString(op.path());
             if (op instanceof StoreOp.Create create) {
@@ -92,6 +105,7 @@ sealed interface Command {
 
         private static StoreOp readOp(WireReader in) {
             String path = Codec.string(in);
+            Codec.require(path.length() <= RaftMetadataStore.MAX_PATH_LENGTH, "too long a path");
             byte type = in.readInt8();
             return switch (type) {
                 case CREATE -> new StoreOp.Create(path, Codec.bytes(in), Codec.constant(in, StoreOp.Lifetime.class));

@@ -17,6 +17,12 @@ public interface Consensus {
 
         /** Replaces the whole state. */
         void restore(List<byte[]> chunks);
+
+        /** Throws an {@code InvalidFrameException} if {@link #apply} could not read a command; changes nothing. */
+        default void checkCommand(byte[] command) {}
+
+        /** The same for {@link #restore} and the chunk at this position of a snapshot. */
+        default void checkChunk(int number, byte[] chunk) {}
     }
 
     /** The surroundings of the engine. */

@@ -13,8 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param address of its inter-broker listener; may change, and does not count for equality
  */
 public record Member(int id, Uuid directoryId, HostPort address) {
+    /** The limit of a name in the DNS. */
+    private static final int MAX_HOST_LENGTH = 255;
+
     public static Member read(WireReader in) {
-        return new Member(in.readInt32(), in.readUuid(), new HostPort(Codec.string(in), in.readUint16()));
+        Member member = new Member(in.readInt32(), in.readUuid(), new HostPort(Codec.string(in), in.readUint16()));
+        String host = member.address.host();
+        Codec.require(member.id >= 0, "a negative broker id");
+        Codec.require(
+                host.length() <= MAX_HOST_LENGTH && host.chars().noneMatch(Character::isISOControl), "an invalid host");
+        return member;
     }
 
     public void write(WireWriter out) {

@@ -16,7 +16,9 @@ public record Members(long index, List<Member> voters, List<Member> learners) {
     static final Members NONE = new Members(-1, List.of(), List.of());
 
     public static Members read(WireReader in) {
-        return new Members(in.readInt64(), Codec.list(in, Member::read), Codec.list(in, Member::read));
+        Members members = new Members(in.readInt64(), Codec.list(in, Member::read), Codec.list(in, Member::read));
+        Codec.require(members.equals(NONE) || (members.index >= 0 && !members.voters.isEmpty()), "no voters");
+        return members;
     }
 
     public void write(WireWriter out) {

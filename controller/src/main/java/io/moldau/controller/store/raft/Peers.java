@@ -1,14 +1,11 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The other brokers as this one hears them: who is there, at which address, and who leads. On the store's loop. */
@@ -68,20 +65,5 @@ final class Peers {
     Optional<Peer> leader() {
         return all().filter(peer -> peer.announced().leads())
                 .max(Comparator.comparingInt(peer -> peer.announced().term()));
-    }
-
-    /**
-     * The voters of a new quorum, if this broker is to form it: it has the lowest id, and every configured voter is
-     * blank. A majority would not do: a voter that has lost its disk and one that never ran would form a second quorum.
-     */
-    Optional<Members> firstVoters(Member self) {
-        Map<Integer, Member> blank = new TreeMap<>();
-        all().filter(peer -> peer.announced().first().voters().isEmpty())
-                .forEach(peer -> blank.put(peer.member().id(), peer.member()));
-        blank.put(self.id(), self);
-        blank.keySet().retainAll(context.voters().keySet());
-        return blank.size() == context.voters().size() && self.id() == Collections.min(blank.keySet())
-                ? Optional.of(new Members(0, List.copyOf(blank.values()), List.of()))
-                : Optional.empty();
     }
 }

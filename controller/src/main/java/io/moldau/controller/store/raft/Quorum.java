@@ -23,14 +23,13 @@ import org.slf4j.LoggerFactory;
 public final class Quorum {
     private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
 
-    private record Envelope(Uuid quorumId, Member from, QuorumMessage message) {}
-
     private record KnownLeader(int id, HostPort address, int term) {}
 
     private final QuorumContext context;
     private final Lifetime lifetime = new Lifetime();
     private final Events events = new Events();
     private final Peers peers;
+    private final Formation formation;
     private final StoreState state;
     private final LocalMember local;
     private final RaftMetadataStore store;
@@ -46,6 +45,7 @@ public final class Quorum {
     public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
         this.context = context;
         this.peers = new Peers(context);
+        this.formation = new Formation(context, peers);
         this.state = new StoreState(context, this::onApplied);
         this.local = new LocalMember(context, engines, state, events);
         this.store = new RaftMetadataStore(context, state, this::sendToLeader);
@@ -97,7 +97,7 @@ public final class Quorum {
         }
         Envelope envelope;
         try {
-            envelope = Codec.decode(bytes, in -> new Envelope(in.readUuid(), Member.read(in), QuorumMessage.read(in)));
+            envelope = Envelope.decode(bytes, state);
         } catch (InvalidFrameException e) {
             return ErrorCode.INVALID_REQUEST;
         }
@@ -150,7 +150,12 @@ public final class Quorum {
     private QuorumMessage.Announce announcement(boolean wantsReply) {
         Membership own = local.membership();
         return new QuorumMessage.Announce(
-                own.first(), own.members(), leading == null ? 0 : leading.term(), leading != null, wantsReply);
+                own.first(),
+                own.members(),
+                leading == null ? 0 : leading.term(),
+                leading != null,
+                wantsReply,
+                formation.configuredVoters());
     }
 
     /**
@@ -185,7 +190,7 @@ public final class Quorum {
     private void refresh() {
         peers.onAnnounce(local.self(), announcement(false));
         if (local.membership().isBlank()) {
-            peers.firstVoters(local.self()).ifPresent(first -> local.learn(first, first));
+            formation.firstVoters().ifPresent(first -> local.learn(first, first));
             return;
         }
         KnownLeader before = leader;
@@ -259,11 +264,8 @@ public final class Quorum {
         if (address.equals(context.address())) {
             context.loop().execute(lifetime.bind(() -> dispatch(local.self(), message)));
         } else if (isRunning()) {
-            context.network().send(address, Codec.encode(out -> {
-                out.writeUuid(local.membership().quorumId());
-                local.self().write(out);
-                message.write(out);
-            }));
+            context.network()
+                    .send(address, new Envelope(local.membership().quorumId(), local.self(), message).encode());
         }
     }
 

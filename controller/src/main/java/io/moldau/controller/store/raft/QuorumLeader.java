@@ -69,7 +69,8 @@ final class QuorumLeader {
                     from.address(), new QuorumMessage.Description(describe.nonce(), consensus.members(), status())));
         } else if (message instanceof QuorumMessage.ChangeMembers change
                 && change.membersIndex() == consensus.members().index()
-                && !mayBeRemoved(change)) {
+                && !mayBeRemoved(change)
+                && !consensus.members().voters().equals(List.of(change.member()))) {
             consensus.change(change.change(), change.member());
         }
     }

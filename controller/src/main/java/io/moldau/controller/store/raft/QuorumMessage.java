@@ -25,8 +25,7 @@ sealed interface QuorumMessage {
     static QuorumMessage read(WireReader in) {
         byte type = in.readInt8();
         return switch (type) {
-            case ANNOUNCE ->
-                new Announce(Members.read(in), Members.read(in), in.readInt32(), in.readBool(), in.readBool());
+            case ANNOUNCE -> Announce.read(in);
             case ENGINE -> new Engine(in.readUuid(), Codec.bytes(in));
             case PROPOSE -> new Propose(Command.read(in));
             case HEARTBEAT -> new Heartbeat(in.readInt64(), in.readInt64());
@@ -45,9 +44,25 @@ sealed interface QuorumMessage {
         };
     }
 
-    /** What the sender knows of the first and of the committed members, and whether it leads. */
-    record Announce(Members first, Members members, int term, boolean leads, boolean wantsReply)
+    /**
+     * What the sender knows of the first and of the committed members, and whether it leads.
+     *
+     * @param configuredVoters the ids in its {@code quorum.voters}, ascending
+     */
+    record Announce(
+            Members first, Members members, int term, boolean leads, boolean wantsReply, List<Integer> configuredVoters)
             implements QuorumMessage {
+
+        private static Announce read(WireReader in) {
+            return new Announce(
+                    Members.read(in),
+                    Members.read(in),
+                    in.readInt32(),
+                    in.readBool(),
+                    in.readBool(),
+                    Codec.list(in, WireReader::readInt32));
+        }
+
         @Override
         public void write(WireWriter out) {
             out.writeInt8(ANNOUNCE);
@@ -56,6 +71,7 @@ sealed interface QuorumMessage {
             out.writeInt32(term);
             out.writeBool(leads);
             out.writeBool(wantsReply);
+            out.writeList(configuredVoters, (id, each) -> each.writeInt32(id));
         }
     }
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class RaftMetadataStore implements MetadataStore {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataStore.class);
     /** Far above any name that a broker stores, and within the limit of an encoded string. */
-    private static final int MAX_PATH_LENGTH = 10_000;
+    static final int MAX_PATH_LENGTH = 10_000;
 
     private final QuorumContext context;
     private final StoreState state;

@@ -22,7 +22,7 @@ final class SessionRequests {
     /** ZooKeeper's limit for a transaction, so that a tree can move there; also bounds a command. */
     static final int MAX_BYTES = 1024 * 1024;
     /** No further transaction joins a command with this many operations. */
-    private static final int MAX_OPS = 4_000;
+    static final int MAX_OPS = 4_000;
 
     /** A call of the store. */
     sealed interface Request {

@@ -33,11 +33,10 @@ final class StoreState implements Consensus.StateMachine {
         }
 
         private static Session read(WireReader in) {
-            return new Session(
-                    in.readInt64(),
-                    (Command.Open) Command.read(in),
-                    in.readInt64(),
-                    Codec.list(in, Session::readOutcome));
+            long id = in.readInt64();
+            Command opened = Command.read(in);
+            Codec.require(opened instanceof Command.Open, "a session without its beginning");
+            return new Session(id, (Command.Open) opened, in.readInt64(), Codec.list(in, Session::readOutcome));
         }
 
         private static void writeOutcome(Outcome<List<OpResult>> outcome, WireWriter out) {
@@ -57,6 +56,27 @@ final class StoreState implements Consensus.StateMachine {
             return in.readBool()
                     ? Outcome.done(Codec.list(in, each -> new OpResult(Codec.string(each), each.readInt32())))
                     : Outcome.refused(Codec.constant(in, StoreError.class), Codec.string(in));
+        }
+    }
+
+    /** The first chunk of a snapshot. */
+    private record Header(long index, long czxid, List<Session> sessions) {
+
+        static Header decode(byte[] chunk) {
+            return Codec.decode(
+                    chunk,
+                    in -> new Header(
+                            in.readInt64(),
+                            in.readInt64(),
+                            Codec.list(in, each -> Codec.decode(Codec.bytes(each), Session::read))));
+        }
+
+        byte[] encode() {
+            return Codec.encode(out -> {
+                out.writeInt64(index);
+                out.writeInt64(czxid);
+                out.writeList(sessions, (session, each) -> each.writeBytes(Codec.encode(session::write)));
+            });
         }
     }
 
@@ -91,6 +111,10 @@ final class StoreState implements Consensus.StateMachine {
         });
     }
 
+    private static Map.Entry<Long, Command> decode(byte[] entry) {
+        return Codec.decode(entry, in -> Map.entry(in.readInt64(), Command.read(in)));
+    }
+
     /** Of the last applied command. It goes back when an observer becomes a learner and starts again from the log. */
     long index() {
         return index;
@@ -120,7 +144,7 @@ final class StoreState implements Consensus.StateMachine {
 
     @Override
     public void apply(long at, byte[] entry) {
-        Map.Entry<Long, Command> timed = Codec.decode(entry, in -> Map.entry(in.readInt64(), Command.read(in)));
+        Map.Entry<Long, Command> timed = decode(entry);
         if (timed.getValue() instanceof Command.Commit commit) {
             commit(commit, timed.getKey());
         } else if (timed.getValue() instanceof Command.Close close) {
@@ -157,11 +181,7 @@ final class StoreState implements Consensus.StateMachine {
     @Override
     public List<byte[]> snapshot() {
         List<byte[]> chunks = new ArrayList<>();
-        chunks.add(Codec.encode(out -> {
-            out.writeInt64(index);
-            out.writeInt64(tree.czxid());
-            out.writeList(List.copyOf(sessions()), (session, each) -> each.writeBytes(Codec.encode(session::write)));
-        }));
+        chunks.add(new Header(index, tree.czxid(), List.copyOf(sessions())).encode());
         chunks.addAll(tree.chunks(chunkBytes));
         return chunks;
     }
@@ -169,13 +189,25 @@ final class StoreState implements Consensus.StateMachine {
     @Override
     public void restore(List<byte[]> chunks) {
         clear();
-        Codec.decode(chunks.get(0), in -> {
-                    index = in.readInt64();
-                    tree = new Tree(watches, in.readInt64());
-                    return Codec.list(in, each -> Codec.decode(Codec.bytes(each), Session::read));
-                })
-                .forEach(session -> sessions.put(session.id(), session));
+        Header header = Header.decode(chunks.get(0));
+        index = header.index();
+        tree = new Tree(watches, header.czxid());
+        header.sessions().forEach(session -> sessions.put(session.id(), session));
         chunks.subList(1, chunks.size()).forEach(tree::load);
+    }
+
+    @Override
+    public void checkCommand(byte[] entry) {
+        decode(entry);
+    }
+
+    @Override
+    public void checkChunk(int number, byte[] chunk) {
+        if (number == 0) {
+            Header.decode(chunk);
+        } else {
+            new Tree(new Watches(), 0).load(chunk);
+        }
     }
 
     /** Returns to the state before the first entry. */

@@ -40,6 +40,16 @@ public final class CommittedTree {
             public void restore(List<byte[]> chunks) {
                 setup.machine().restore(chunks);
             }
+
+            @Override
+            public void checkCommand(byte[] command) {
+                setup.machine().checkCommand(command);
+            }
+
+            @Override
+            public void checkChunk(int number, byte[] chunk) {
+                setup.machine().checkChunk(number, chunk);
+            }
         };
         return new Consensus.Setup(
                 setup.context(),

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.OpResult;
+import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
+import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
@@ -16,13 +20,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +47,12 @@ final class QuorumScene {
     final Set<Integer> deaf = new HashSet<>();
 
     long fsyncMs = 1;
+
+    /** The host of all brokers; the port of each is its id. */
+    String host = "broker";
+
+    /** The quorum.voters of the brokers that start from now on. */
+    List<Integer> configuredVoters = List.of(1, 2, 3);
 
     private final Random random = new Random(1);
     private final Map<Integer, Running> running = new TreeMap<>();
@@ -87,8 +101,50 @@ final class QuorumScene {
         scheduler.advanceUntil(condition, 60_000);
     }
 
-    private static HostPort address(int id) {
-        return new HostPort("broker", id);
+    void passASnapshot(int id) {
+        for (int i = 0; i < 2 * SNAPSHOT_ENTRIES; i++) {
+            commit(id, StoreOp.create("/other" + i, StoreOp.NO_DATA));
+        }
+    }
+
+    int leader(int id) {
+        return ask(id, QuorumAdmin::describe).leaderId();
+    }
+
+    List<Integer> voters(int id) {
+        return ask(id, QuorumAdmin::describe).voters().stream()
+                .map(voter -> voter.member().id())
+                .toList();
+    }
+
+    int version(int id, String path) {
+        return read(id, path).value().orElseThrow().version();
+    }
+
+    Outcome<Optional<StoredNode>> read(int id, String path) {
+        return answer(done -> store(id).read(path, done));
+    }
+
+    Outcome<List<OpResult>> commit(int id, StoreOp op) {
+        return answer(done -> store(id).commit(List.of(op), done));
+    }
+
+    QuorumStatus ask(int id, Function<QuorumAdmin, CompletableFuture<QuorumStatus>> call) {
+        CompletableFuture<QuorumStatus> status =
+                answer(done -> done.accept(call.apply(quorum(id).admin())));
+        await(status::isDone);
+        return status.join();
+    }
+
+    <T> T answer(Consumer<Consumer<T>> request) {
+        List<T> answers = new ArrayList<>();
+        loop.call(() -> request.accept(answers::add));
+        await(() -> !answers.isEmpty());
+        return answers.get(0);
+    }
+
+    private HostPort address(int id) {
+        return new HostPort(host, id);
     }
 
     private final class Running implements QuorumNetwork, Background {
@@ -104,7 +160,8 @@ final class QuorumScene {
                     new QuorumContext(
                             id,
                             address(id),
-                            Map.of(1, address(1), 2, address(2), 3, address(3)),
+                            configuredVoters.stream()
+                                    .collect(Collectors.toMap(voter -> voter, voter -> address(voter))),
                             SESSION_TIMEOUT_MS,
                             SNAPSHOT_ENTRIES,
                             100,
@@ -129,7 +186,7 @@ final class QuorumScene {
         public void send(HostPort address, byte[] message) {
             int to = address.port();
             loop.schedule(1, () -> {
-                if (!running.containsKey(to)) {
+                if (!running.containsKey(to) || !address.host().equals(host)) {
                     onRefused.accept(address);
                 } else if (!isolated.contains(id) && !isolated.contains(to) && !deaf.contains(to)) {
                     quorum(to).receive(message);

@@ -8,16 +8,11 @@ import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
-import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,20 +27,20 @@ class QuorumTest {
         assertThat(scene.events(1)).isEmpty();
 
         scene.start(3);
-        assertThat(voters(3)).containsExactly(1, 2, 3);
+        assertThat(scene.voters(3)).containsExactly(1, 2, 3);
     }
 
     @Test
     void aKilledLeaderLosesItsSessionWithoutATimeout() {
         scene.start(1, 2, 3, 4);
-        int leader = leader(4);
-        commit(leader, StoreOp.createEphemeral("/controller", StoreOp.NO_DATA));
+        int leader = scene.leader(4);
+        scene.commit(leader, StoreOp.createEphemeral("/controller", StoreOp.NO_DATA));
         int term = scene.quorum(4).view().term();
         long killedMs = scene.scheduler.clock().monotonicMs();
 
         scene.kill(leader);
 
-        assertThat(commit(4, StoreOp.createEphemeral("/controller", StoreOp.NO_DATA))
+        assertThat(scene.commit(4, StoreOp.createEphemeral("/controller", StoreOp.NO_DATA))
                         .isDone())
                 .isTrue();
         assertThat(scene.scheduler.clock().monotonicMs() - killedMs)
@@ -58,28 +53,28 @@ class QuorumTest {
     @Test
     void aCommitWhoseResultWasLostTakesEffectOnce() {
         scene.start(1, 2, 3, 4);
-        commit(4, StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.commit(4, StoreOp.create("/n", StoreOp.NO_DATA));
         scene.deaf.add(4);
         List<Outcome<List<OpResult>>> outcomes = new ArrayList<>();
         scene.loop.call(() -> scene.store(4).commit(List.of(increment()), outcomes::add));
         scene.scheduler.advance(1_500);
         // The result reaches its caller in a snapshot, from another leader.
-        passASnapshot(1);
-        scene.kill(leader(1));
+        scene.passASnapshot(1);
+        scene.kill(scene.leader(1));
         scene.deaf.clear();
 
         scene.await(() -> !outcomes.isEmpty());
         assertThat(outcomes.get(0).value()).containsExactly(new OpResult("/n", 1));
-        assertThat(version(4)).isEqualTo(1);
+        assertThat(scene.version(4, "/n")).isEqualTo(1);
     }
 
     @Test
     void aLeaderThatIsCutOffAnswersNoRead() {
         scene.start(1, 2, 3);
-        int leader = leader(1);
+        int leader = scene.leader(1);
         scene.isolated.add(leader);
 
-        assertThat(read(leader).error()).contains(StoreError.CONNECTION_LOSS);
+        assertThat(scene.read(leader, "/n").error()).contains(StoreError.CONNECTION_LOSS);
     }
 
     @Test
@@ -88,7 +83,7 @@ class QuorumTest {
         scene.fsyncMs = 300;
         long beganMs = scene.scheduler.clock().monotonicMs();
 
-        commit(leader(1), StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.commit(scene.leader(1), StoreOp.create("/n", StoreOp.NO_DATA));
 
         assertThat(scene.scheduler.clock().monotonicMs() - beganMs).isBetween(300L, 599L);
     }
@@ -97,7 +92,7 @@ class QuorumTest {
     @ValueSource(ints = {300, 700, 1_500})
     void slowDisksDoNotPreventAnElection(int fsyncMs) {
         scene.start(1, 2, 3, 4);
-        int dead = leader(4);
+        int dead = scene.leader(4);
         scene.fsyncMs = fsyncMs;
 
         scene.kill(dead);
@@ -109,23 +104,23 @@ class QuorumTest {
     @Test
     void aMajorityRestartsFromSnapshotsAndLogs() {
         scene.start(1, 2, 3);
-        commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
         scene.kill(3);
-        passASnapshot(1);
-        commit(1, increment());
+        scene.passASnapshot(1);
+        scene.commit(1, increment());
         scene.kill(1);
         scene.kill(2);
 
         scene.start(2, 3);
 
-        assertThat(version(3)).isEqualTo(1);
+        assertThat(scene.version(3, "/n")).isEqualTo(1);
     }
 
     @Test
     void aVoterThatHasLostItsDiskVotesOnlyAfterItIsAddedAgain() {
         scene.start(1, 2, 3);
         scene.kill(3);
-        commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
         scene.kill(1);
         scene.kill(2);
         scene.wipe(1);
@@ -138,31 +133,31 @@ class QuorumTest {
         scene.start(2);
         scene.await(() -> scene.store(1).sessionId() != 0);
         assertThat(scene.quorum(1).view().role()).isEqualTo("observer");
-        ask(3, admin -> admin.addVoter(1));
+        scene.ask(3, admin -> admin.addVoter(1));
         scene.kill(2);
-        assertThat(version(1)).isZero();
-        assertThat(voters(1)).containsExactly(1, 2, 3);
+        assertThat(scene.version(1, "/n")).isZero();
+        assertThat(scene.voters(1)).containsExactly(1, 2, 3);
     }
 
     @Test
     void votersLeaveAndReturnWithoutLosingTheirSessions() {
         scene.start(1, 2, 3, 4);
-        commit(4, StoreOp.create("/n", StoreOp.NO_DATA));
-        passASnapshot(4);
+        scene.commit(4, StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.passASnapshot(4);
 
-        ask(4, admin -> admin.addVoter(4));
+        scene.ask(4, admin -> admin.addVoter(4));
         for (int id : List.of(1, 2, 3)) {
-            ask(id, admin -> admin.removeVoter(id));
-            commit(id, increment());
+            scene.ask(id, admin -> admin.removeVoter(id));
+            scene.commit(id, increment());
         }
-        assertThat(voters(1)).containsExactly(4);
-        ask(1, admin -> admin.addVoter(3));
-        ask(1, admin -> admin.addVoter(1));
+        assertThat(scene.voters(1)).containsExactly(4);
+        scene.ask(1, admin -> admin.addVoter(3));
+        scene.ask(1, admin -> admin.addVoter(1));
         scene.kill(4);
 
-        assertThat(voters(2)).containsExactly(1, 3, 4);
+        assertThat(scene.voters(2)).containsExactly(1, 3, 4);
         for (int id : List.of(1, 2, 3)) {
-            assertThat(version(id)).isEqualTo(3);
+            assertThat(scene.version(id, "/n")).isEqualTo(3);
             assertThat(scene.events(id)).hasSize(1);
         }
     }
@@ -172,12 +167,12 @@ class QuorumTest {
         scene.start(1, 2, 3);
         scene.kill(3);
 
-        assertThatThrownBy(() -> ask(1, admin -> admin.addVoter(2))).hasMessageContaining("is a voter already");
-        assertThatThrownBy(() -> ask(1, admin -> admin.addVoter(9))).hasMessageContaining("does not observe");
-        assertThatThrownBy(() -> ask(1, admin -> admin.removeVoter(9))).hasMessageContaining("is no voter");
-        assertThatThrownBy(() -> ask(1, admin -> admin.removeVoter(2))).hasMessageContaining("no majority");
+        assertThatThrownBy(() -> scene.ask(1, admin -> admin.addVoter(2))).hasMessageContaining("is a voter already");
+        assertThatThrownBy(() -> scene.ask(1, admin -> admin.addVoter(9))).hasMessageContaining("does not observe");
+        assertThatThrownBy(() -> scene.ask(1, admin -> admin.removeVoter(9))).hasMessageContaining("is no voter");
+        assertThatThrownBy(() -> scene.ask(1, admin -> admin.removeVoter(2))).hasMessageContaining("no majority");
         scene.kill(2);
-        assertThatThrownBy(() -> voters(1)).hasMessageContaining("has no leader");
+        assertThatThrownBy(() -> scene.voters(1)).hasMessageContaining("has no leader");
         assertThat(scene.quorum(1).view().lacksMajority()).isTrue();
     }
 
@@ -194,55 +189,14 @@ class QuorumTest {
         assertThat(scene.quorum(1).receive(foreign)).isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
         assertThat(scene.quorum(1).receive(Arrays.copyOf(foreign, foreign.length - 1)))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(commit(1, StoreOp.create("/n", new byte[SessionRequests.MAX_BYTES]))
+        assertThat(scene.commit(1, StoreOp.create("/n", new byte[SessionRequests.MAX_BYTES]))
                         .error())
                 .contains(StoreError.FAILED);
-        assertThat(commit(1, StoreOp.create("n", StoreOp.NO_DATA)).error()).contains(StoreError.FAILED);
+        assertThat(scene.commit(1, StoreOp.create("n", StoreOp.NO_DATA)).error())
+                .contains(StoreError.FAILED);
     }
 
     private static StoreOp increment() {
         return StoreOp.set("/n", StoreOp.NO_DATA, StoreOp.ANY_VERSION);
-    }
-
-    private void passASnapshot(int id) {
-        for (int i = 0; i < 2 * QuorumScene.SNAPSHOT_ENTRIES; i++) {
-            commit(id, StoreOp.create("/other" + i, StoreOp.NO_DATA));
-        }
-    }
-
-    private int leader(int id) {
-        return ask(id, QuorumAdmin::describe).leaderId();
-    }
-
-    private List<Integer> voters(int id) {
-        return ask(id, QuorumAdmin::describe).voters().stream()
-                .map(voter -> voter.member().id())
-                .toList();
-    }
-
-    private int version(int id) {
-        return read(id).value().orElseThrow().version();
-    }
-
-    private Outcome<Optional<StoredNode>> read(int id) {
-        return answer(done -> scene.store(id).read("/n", done));
-    }
-
-    private Outcome<List<OpResult>> commit(int id, StoreOp op) {
-        return answer(done -> scene.store(id).commit(List.of(op), done));
-    }
-
-    private QuorumStatus ask(int id, Function<QuorumAdmin, CompletableFuture<QuorumStatus>> call) {
-        CompletableFuture<QuorumStatus> status =
-                answer(done -> done.accept(call.apply(scene.quorum(id).admin())));
-        scene.await(status::isDone);
-        return status.join();
-    }
-
-    private <T> T answer(Consumer<Consumer<T>> request) {
-        List<T> answers = new ArrayList<>();
-        scene.loop.call(() -> request.accept(answers::add));
-        scene.await(() -> !answers.isEmpty());
-        return answers.get(0);
     }
 }

@@ -58,6 +58,7 @@ public final class MicroRaftConsensus implements Consensus {
     private final TaskRunner tasks;
     private final EngineClock clock;
     private final RaftNodeImpl node;
+    private final MessageCheck messages;
     private final Shortcuts shortcuts;
     private final Elections elections;
     private final List<Runnable> reads = new ArrayList<>();
@@ -86,6 +87,7 @@ public final class MicroRaftConsensus implements Consensus {
                 .setRandom(new Random(context.random().nextLong()))
                 .setClock(clock)
                 .build();
+        this.messages = new MessageCheck(node.state(), setup.machine());
         this.shortcuts = new Shortcuts(node, tasks, clock);
         this.elections = new Elections(node);
         node.start();
@@ -194,6 +196,7 @@ public final class MicroRaftConsensus implements Consensus {
     }
 
     private void handle(RaftMessage message) {
+        messages.check(message);
         if (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader()) {
             return; // of a leader that has resigned: MicroRaft throws if it knows no other one
         }
