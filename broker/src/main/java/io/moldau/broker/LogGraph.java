@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of a broker's graph that owns the log directories and gives the replicas their logs. On the controller loop. */
+/** The part of a broker's graph that owns the log directories and their replicas. On the controller loop. */
 final class LogGraph {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogGraph.class);

@@ -4,12 +4,14 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.control.InterBrokerOnly;
+import io.moldau.broker.api.control.QuorumOnly;
 import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.authentication.Listeners;
 import io.moldau.broker.control.QuorumChannels;
 import io.moldau.broker.credentials.BrokerUsers;
 import io.moldau.broker.log.disk.DirectoryLock;
+import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.network.RequestHandler;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * It hands the port to the broker's server, and keeps the connections that it has.
  */
 final class QuorumGraph {
-    private static final String CLIENT_ID = "moldau-quorum";
+
     /** The log store takes the lock of the directory only later. */
     private static final String LOCK_NAME = ".quorum.lock";
 
@@ -70,14 +72,16 @@ final class QuorumGraph {
         this.listeners = new Listeners(
                 config, List.of(config.network().interBroker().orElseThrow()), users, ports.security(), ports.clock());
         RpcOptions options = new RpcOptions(
-                CLIENT_ID,
+                QuorumOnly.CLIENT_ID,
                 DIAL_TIMEOUT_MS,
                 REQUEST_TIMEOUT_MS,
                 MAX_REQUESTS_IN_FLIGHT,
                 ConnectionOptions.defaults(),
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
-        this.quorum = new Quorum(context(config, ports, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
+        Disk disk = QuorumLog.locate(ports.disks());
+        this.quorum =
+                new Quorum(context(config, ports, disk, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
         this.store = config.usesZooKeeper()
                 ? new MigratingStore(
                         ports.store(),
@@ -96,7 +100,7 @@ final class QuorumGraph {
                 ports.clock(),
                 forQuorumAlone(handler, ports),
                 ports.heapBytes());
-        this.lock = ports.disks().get(0).lock(LOCK_NAME);
+        this.lock = disk.lock(LOCK_NAME);
         try {
             provisional.start(config.network().interBroker().stream().toList(), listeners.secured());
         } catch (RuntimeException e) {
@@ -115,7 +119,7 @@ final class QuorumGraph {
                 });
     }
 
-    private static QuorumContext context(BrokerConfig config, BrokerPorts ports, QuorumNetwork network) {
+    private static QuorumContext context(BrokerConfig config, BrokerPorts ports, Disk disk, QuorumNetwork network) {
         Endpoint bound = config.network().interBroker().orElseThrow();
         Endpoint advertised = config.network().advertised().stream()
                 .filter(endpoint -> endpoint.listener().equals(bound.listener()))
@@ -134,23 +138,15 @@ final class QuorumGraph {
                 ports.quorumThread(),
                 ports.clock(),
                 ports.random(),
-                () -> new QuorumLog(ports.disks().get(0)),
+                () -> new QuorumLog(disk),
                 network,
                 ports.exit());
     }
 
-    /** Other clients get no list of APIs: they would give up on a broker that offers so few. */
     private static RequestHandler forQuorumAlone(ApiHandler<?> handler, BrokerPorts ports) {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
         handlers.add(handler);
-        RequestHandler dispatcher = new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes());
-        return request -> {
-            if (CLIENT_ID.equals(request.header().clientId())) {
-                dispatcher.handle(request);
-            } else {
-                request.disconnect("the broker is starting");
-            }
-        };
+        return new QuorumOnly(new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes()));
     }
 
     Quorum quorum() {

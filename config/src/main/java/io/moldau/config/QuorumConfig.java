@@ -18,6 +18,9 @@ public record QuorumConfig(
         Map<Integer, HostPort> voters, int sessionTimeoutMs, int connectionTimeoutMs, int snapshotEntries) {
     static final String VOTERS = "quorum.voters";
 
+    /** Above the leader's largest request to a voter: sixteen entries of a megabyte. */
+    private static final int SAFE_REQUEST_BYTES = 32 * 1024 * 1024;
+
     private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@(.*)");
 
     /** Whether the broker takes part in a quorum. */
@@ -38,6 +41,10 @@ public record QuorumConfig(
         }
         if (!voters.isEmpty()) {
             requireWhatTheStoreWouldTell(settings, network, validation);
+            if (network.maxRequestBytes() < SAFE_REQUEST_BYTES) {
+                validation.warning("socket.request.max.bytes is below " + SAFE_REQUEST_BYTES
+                        + ": this broker may refuse the entries of the quorum, and never catch up");
+            }
         }
         return new QuorumConfig(
                 Collections.unmodifiableMap(voters),

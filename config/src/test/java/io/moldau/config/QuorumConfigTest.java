@@ -27,6 +27,12 @@ class QuorumConfigTest {
         assertThat(with("zookeeper.connect=z:2181").usesZooKeeper()).isTrue();
     }
 
+    @Test
+    void warnsOfARequestLimitThatTheLeaderMayExceed() {
+        assertThat(with("socket.request.max.bytes=2000000").warnings())
+                .anyMatch(line -> line.contains("entries of the quorum"));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

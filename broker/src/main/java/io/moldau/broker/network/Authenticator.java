@@ -171,7 +171,11 @@ final class Authenticator implements RequestHandler {
     public void handle(Request request) {
         ApiKey api = request.header().apiKey();
         if (sasl != null && (api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE)) {
-            sasl.handle(request);
+            if (listener.handler().canAuthenticate(request.header())) {
+                sasl.handle(request);
+            } else {
+                request.disconnect("its credentials are not known yet");
+            }
         } else if (identity == null && api != ApiKey.API_VERSIONS) {
             count(ConnectionMetric.AUTHENTICATION_FAILED);
             request.disconnect(

@@ -1,6 +1,7 @@
 package io.moldau.broker.network;
 
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.RequestHeader;
 
 /** Handles requests. This package knows nothing else of their meaning. */
 @FunctionalInterface
@@ -17,6 +18,11 @@ public interface RequestHandler {
      * they are of a pipelined API as well. Any other request begins when all before it are answered.
      */
     default boolean isPipelined(ApiKey api) {
+        return true;
+    }
+
+    /** Whether the credentials of this client are known yet. If not, SASL disconnects it, so that it tries again. */
+    default boolean canAuthenticate(RequestHeader header) {
         return true;
     }
 }

@@ -35,6 +35,7 @@ import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.publish.NetworkChannel;
 import io.moldau.controller.store.StoreMetrics;
+import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
@@ -238,6 +239,26 @@ class BrokerMetricsTest {
         tick();
         assertThat(metrics.registry().getNames())
                 .noneMatch(name -> name.contains("FetcherLagMetrics") || name.contains("FetcherStats"));
+    }
+
+    @Test
+    void describesTheQuorumByTheNamesOfKRaft() {
+        metrics.addQuorum(() -> new QuorumView("follower", 2, 7, 40, 3, 1), scheduler.clock());
+
+        assertThat(gauge("kafka.server:type=raft-metrics"))
+                .isEqualTo(Map.of(
+                        "current-state",
+                        "follower",
+                        "current-leader",
+                        2.0,
+                        "current-epoch",
+                        7.0,
+                        "high-watermark",
+                        40.0,
+                        "number-of-voters",
+                        3.0,
+                        "number-of-offline-voters",
+                        1.0));
     }
 
     @Test

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.moldau.broker.api.control.QuorumOnly;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiKey;
@@ -85,13 +86,17 @@ class AuthenticatorTest {
     /** The users of the requests that have reached a handler. */
     private final List<String> served = new ArrayList<>();
 
-    private final SocketServer server = new SocketServer(
-            BrokerConfig.of(FakeSasl.SETTINGS).network(),
-            transport,
-            List.of(loop),
-            scheduler.clock(),
-            this::handle,
-            1 << 20);
+    private SocketServer server = server(this::handle);
+
+    private SocketServer server(RequestHandler handler) {
+        return new SocketServer(
+                BrokerConfig.of(FakeSasl.SETTINGS).network(),
+                transport,
+                List.of(loop),
+                scheduler.clock(),
+                handler,
+                1 << 20);
+    }
 
     @BeforeEach
     void start() {
@@ -144,6 +149,20 @@ class AuthenticatorTest {
         assertThat(served).containsExactly("alice");
         assertThat(right.closed).isFalse();
         assertThat(wrong.closed).isTrue();
+    }
+
+    /** Some clients begin with SASL, and take a refused password as final. */
+    @Test
+    void aBrokerThatWaitsForItsQuorumRefusesNoPassword() {
+        server.unbind();
+        server = server(new QuorumOnly(this::handle));
+        start();
+
+        Peer peer = new Peer().handshake(1);
+
+        assertThat(peer.frames).isEmpty();
+        assertThat(peer.closed).isTrue();
+        assertThat(count(ConnectionMetric.AUTHENTICATION_FAILED)).isZero();
     }
 
     @Test

@@ -28,6 +28,11 @@ public final class InterBrokerOnly<Q extends ApiMessage> extends GuardedHandler<
     }
 
     @Override
+    public boolean keepsFrame() {
+        return guarded.keepsFrame();
+    }
+
+    @Override
     public void handle(Request request, Q message) {
         if (!network.isBetweenBrokers(request.listener())) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);

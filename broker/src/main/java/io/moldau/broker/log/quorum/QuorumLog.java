@@ -56,6 +56,29 @@ public final class QuorumLog implements RaftStorage {
         this.disk = disk;
     }
 
+    /**
+     * The directory that has the file, wherever it is in {@code log.dirs}; else the first. Blocks.
+     *
+     * @throws IOException if several have one: an obsolete file lacks votes and entries that were acknowledged
+     */
+    public static Disk locate(List<Disk> disks) throws IOException {
+        List<Disk> found = disks.stream().filter(QuorumLog::isIn).toList();
+        if (found.size() > 1) {
+            throw new IOException("each of " + found.stream().map(Disk::name).toList() + " has a " + NAME
+                    + ": keep only the one that this broker wrote last");
+        }
+        return (found.isEmpty() ? disks : found).get(0);
+    }
+
+    private static boolean isIn(Disk disk) {
+        try {
+            return disk.exists(NAME);
+        } catch (IOException e) {
+            LOG.warn("cannot look for {} in {}: {}", NAME, disk.name(), e.toString());
+            return false;
+        }
+    }
+
     @Override
     public Stored open() throws IOException {
         if (disk.exists(NAME)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.config.AuthorizerConfig;
+import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.QuorumSendRequest;
 import io.moldau.protocol.message.QuorumSendResponse;
@@ -12,8 +13,10 @@ import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,5 +47,26 @@ class QuorumSendHandlerTest {
 
         assertThat(response.errorCode()).isEqualTo(expected.code());
         assertThat(received).hasSize(expected == ErrorCode.NONE ? 1 : 0);
+    }
+
+    @Test
+    void aMessageCountsAsRequestMemoryUntilTheQuorumHasIt() {
+        ManualScheduler network = new ManualScheduler();
+        ManualScheduler store = new ManualScheduler();
+        QuorumSendHandler handler = new QuorumSendHandler(
+                message -> ErrorCode.NONE,
+                store.loop("store"),
+                new AuthorizerConfig(false, Set.of(), true),
+                () -> null);
+        ServedHandlers served = new ServedHandlers(
+                network,
+                new InterBrokerOnly<>(handler, BrokerConfig.of(Map.of()).network()));
+
+        served.ask(new QuorumSendRequest(null, new byte[10_000]), 0, QuorumSendResponse.class);
+
+        assertThat(served.server().requestMemoryBytes()).isGreaterThan(10_000);
+        store.runReady();
+        network.runReady();
+        assertThat(served.server().requestMemoryBytes()).isZero();
     }
 }

@@ -53,6 +53,19 @@ class QuorumLogTest {
     }
 
     @Test
+    void isFoundInAnyLogDirectoryButNotInTwo() throws IOException {
+        MemoryDisk added = new MemoryDisk("added");
+        List<Disk> disks = List.of(added, disk);
+        assertThat(QuorumLog.locate(disks)).isSameAs(added);
+
+        write(disk, WRITES);
+        assertThat(QuorumLog.locate(disks)).isSameAs(disk);
+
+        write(added, WRITES);
+        assertThatThrownBy(() -> QuorumLog.locate(disks)).hasMessageContaining("[added, logs]");
+    }
+
+    @Test
     void aPowerLossAtAnyStepKeepsCompletedWritesAndAllOrNothingOfTheNext() throws IOException {
         int completed = 0;
         for (int steps = 0; completed < WRITES.size(); steps++) {
