@@ -8,6 +8,7 @@ import io.moldau.protocol.message.ScanStepResponse;
 import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.record.MatchedRecords;
 import io.moldau.protocol.record.RecordBatch;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,14 @@ final class ScanStep implements BatchVisitor {
     private int scannedBytes;
     private boolean atLargeMatch;
 
+    /**
+     * Where the step ends if its last batch follows a gap. No checksum covers a base offset: only the next batch tells
+     * a damaged one from a gap that compaction has left. So the next step begins at the gap, and the log checks it.
+     */
+    private @Nullable Progress beforeGap;
+
+    private record Progress(long nextOffset, int scannedBytes, long matchCount, int matchBytes) {}
+
     /** @param records still owned by the caller */
     ScanStep(ScanStepRequest request, List<AbortedTransaction> aborted, BatchFilter records) {
         this.request = request;
@@ -52,9 +61,7 @@ final class ScanStep implements BatchVisitor {
 
     @Override
     public boolean take(RecordBatch batch) {
-        if (isLastAfterGap(batch)) {
-            return false;
-        }
+        beforeGap = scannedBytes > 0 && batch.baseOffset() > nextOffset ? progress() : null;
         if (!batch.isControl() && !transactions.isAborted(batch)) {
             if (countsWhole(batch)) {
                 matchCount += batch.recordCount();
@@ -67,14 +74,8 @@ final class ScanStep implements BatchVisitor {
         return nextOffset < request.endOffset() && !hasDoneEnough();
     }
 
-    /**
-     * No checksum covers a base offset: only the following batch tells a damaged one from a gap that compaction has
-     * left. If this step may not see that batch, the next step begins here, and the log checks the gap.
-     */
-    private boolean isLastAfterGap(RecordBatch batch) {
-        return scannedBytes > 0
-                && batch.baseOffset() > nextOffset
-                && (batch.nextOffset() >= request.endOffset() || scannedBytes + batch.sizeInBytes() >= BYTES / 2);
+    private Progress progress() {
+        return new Progress(nextOffset, scannedBytes, matchCount, matches.sizeInBytes());
     }
 
     private boolean countsWhole(RecordBatch batch) {
@@ -142,13 +143,14 @@ final class ScanStep implements BatchVisitor {
     }
 
     ScanStepResponse response(long workNs) {
+        Progress confirmed = beforeGap == null ? progress() : beforeGap;
         return ScanStepResponse.builder()
-                .nextOffset(nextOffset)
-                .atLargeMatch(atLargeMatch)
-                .scannedBytes(scannedBytes)
+                .nextOffset(confirmed.nextOffset())
+                .atLargeMatch(atLargeMatch && beforeGap == null)
+                .scannedBytes(confirmed.scannedBytes())
                 .workNs(workNs)
-                .matchCount(matchCount)
-                .matches(matches.toArray())
+                .matchCount(confirmed.matchCount())
+                .matches(Arrays.copyOf(matches.toArray(), confirmed.matchBytes()))
                 .build();
     }
 }

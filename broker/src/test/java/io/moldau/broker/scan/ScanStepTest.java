@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScanStepTest {
     private static ScanStepRequest.Builder grep(@Nullable String pattern, ScanOption... options) {
@@ -71,15 +72,19 @@ class ScanStepTest {
                 .isOne();
     }
 
-    @Test
-    void aDamagedBaseOffsetDoesNotCompleteTheTask() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 40})
+    void aDamagedBaseOffsetSkipsNoRecords(int bit) {
         try (BatchFilter records = new BatchFilter(1_000)) {
             ScanStep step = new ScanStep(grep(null).build(), List.of(), records);
             RecordBatch batch = KeyedBatches.of(CompressionType.NONE, 0, "a=1");
             step.take(batch);
-            batch.setBaseOffset(1 + (1L << 40));
-            assertThat(step.take(batch)).isFalse();
+            batch.setBaseOffset(1 + (1L << bit));
+            step.take(batch);
+
             assertThat(step.response(0).nextOffset()).isOne();
+            assertThat(step.response(0).matchCount()).isOne();
+            assertThat(MatchedRecords.read(step.response(0).matches())).hasSize(1);
         }
     }
 
