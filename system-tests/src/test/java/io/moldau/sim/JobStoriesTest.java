@@ -165,7 +165,10 @@ class JobStoriesTest {
         client.start(TOPIC);
         assertThat(client.offsets()).isEqualTo(all);
 
-        damageFirstSegment(3);
+        // The scan has requested repairs.
+        for (int broker = 1; broker <= 3; broker++) {
+            damageFirstSegment(broker);
+        }
         client.start(TOPIC);
         assertThat(client.finish().errorMessage()).startsWith("cannot read orders-0");
     }

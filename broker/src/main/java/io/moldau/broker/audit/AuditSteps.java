@@ -32,9 +32,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The steps of work on some segments of one replica: reads and writes in the background, requests to other replicas, and
- * pauses for the throttle. Every future completes on the partition's loop. It fails with {@link Outdated} if one of the
- * segments has changed meanwhile, and with an {@link ApiException} if the audit cannot continue.
+ * The steps of work on some segments of one replica: reads and writes in the background, requests to other replicas,
+ * and pauses for the throttle. Every future completes on the partition's loop. It fails with {@link Outdated} if one of
+ * the segments has changed meanwhile, and with an {@link ApiException} if the audit cannot continue.
  *
  * @param isCancelled whether the result of the audit is no longer wanted
  */
@@ -155,9 +155,26 @@ record AuditSteps(
                 range.end(),
                 trustsIsr ? LeaderEpochs.NO_EPOCH : log.epochs().epochFor(range.end() - 1),
                 withRecords);
-        return peers.send(broker, request)
-                .thenApply(response -> chunkOf(response, range))
-                .thenCompose(chunk -> pause(chunk.sizeInBytes()).thenApply(over -> chunk));
+        return peers.send(broker, request).thenCompose(response -> {
+            if (endsBeforeDamage(response)) {
+                OffsetRange present = range.below(response.logEndOffset());
+                if (present.isEmpty()) {
+                    throw new ReadFailure(ErrorCode.CORRUPT_MESSAGE, "its log ends at offset " + present.end());
+                } else if (withRecords && !present.equals(range)) {
+                    return read(broker, present, true);
+                }
+            }
+            Chunk chunk = chunkOf(response, range);
+            return pause(chunk.sizeInBytes()).thenApply(over -> chunk);
+        });
+    }
+
+    /** A follower cannot pass the damage of its leader, so a repair must not wait until it has. */
+    private boolean endsBeforeDamage(ReadReplicaResponse response) {
+        OffsetRange damage = quarantine().toAudit();
+        return response.errorCode() == ErrorCode.OFFSET_NOT_AVAILABLE.code()
+                && damage != null
+                && response.logEndOffset() < damage.end();
     }
 
     private static Chunk chunkOf(ReadReplicaResponse response, OffsetRange range) {
@@ -172,6 +189,11 @@ record AuditSteps(
         byte[] batches = response.records() instanceof MemoryRecords records
                 ? ByteBufUtil.getBytes(records.buffer())
                 : new byte[0];
-        return new Chunk(ByteBuffer.wrap(batches), response.sizeInBytes(), response.nextOffset(), response.checksum());
+        return new Chunk(
+                ByteBuffer.wrap(batches),
+                response.sizeInBytes(),
+                response.nextOffset(),
+                response.checksum(),
+                response.compacted());
     }
 }

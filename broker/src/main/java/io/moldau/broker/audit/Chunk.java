@@ -18,8 +18,9 @@ import java.util.function.Predicate;
  * @param batches on the heap, from position to limit; empty if only the checksum was requested
  * @param nextOffset where the next chunk begins
  * @param checksum the sum of {@link #checksumOf} over the batches
+ * @param compacted whether compaction has removed or changed records here
  */
-record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum) {
+record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum, boolean compacted) {
     /** The size of a chunk, unless its only batch is larger. */
     static final int MAX_BYTES = 1 << 20;
 
@@ -28,7 +29,12 @@ record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum
 
     /** Says that a log has no batch before {@code nextOffset}. */
     static Chunk empty(long nextOffset) {
-        return new Chunk(ByteBuffer.allocate(0), 0, nextOffset, 0);
+        return new Chunk(ByteBuffer.allocate(0), 0, nextOffset, 0, true);
+    }
+
+    /** Whether compaction has rewritten a batch. */
+    static boolean isRewritten(RecordBatch header) {
+        return header.hasDeleteHorizon() || header.recordCount() <= header.lastOffsetDelta();
     }
 
     /**
@@ -68,6 +74,7 @@ record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum
         long nextOffset = wanted.start();
         long checksum = 0;
         int size = 0;
+        boolean compacted = false;
         while (nextIsWhole(batches)
                 && !isWrong.test(batches.batch())
                 && (mayHaveGaps || batches.batch().baseOffset() <= nextOffset)) {
@@ -77,6 +84,7 @@ record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum
                 // The batch before this one may be the one with the wrong offset.
                 throw damagedAt(nextOffset);
             }
+            compacted |= batch.baseOffset() > nextOffset || isRewritten(batch);
             nextOffset = batch.nextOffset();
             checksum += checksumOf(batch);
             size = batches.nextPosition();
@@ -84,7 +92,7 @@ record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum
         if (size == 0) {
             throw damagedAt(nextOffset);
         }
-        return new Chunk(bytes.slice(0, size), size, nextOffset, checksum);
+        return new Chunk(bytes.slice(0, size), size, nextOffset, checksum, compacted);
     }
 
     private static boolean nextIsWhole(RecordBatches batches) {

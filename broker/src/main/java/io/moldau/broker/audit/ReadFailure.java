@@ -61,7 +61,7 @@ final class ReadFailure extends RuntimeException {
         return nextOffset;
     }
 
-    /** False only if the replica certainly lacks the batches: they are in its quarantine, or deleted. */
+    /** False only if the replica certainly lacks the batches: they are in its quarantine, or outside its log. */
     boolean isTransient() {
         return error != ErrorCode.CORRUPT_MESSAGE && error != ErrorCode.OFFSET_OUT_OF_RANGE;
     }

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to replace a damaged segment. The old files stay as they are until the new ones are complete, verified and
- * durable. On the partition's loop; used once.
+ * One attempt to replace a damaged segment. The old files stay as they are until the new ones are complete, verified
+ * and durable. On the partition's loop; used once.
  *
  * <p>A repair keeps the valid batches and fetches only the others, each from any replica that has it. But a compacted
  * log takes all its sealed segments from one replica: in a mixture of two, a record could outlive the tombstone that
@@ -64,7 +64,9 @@ final class Repair {
         return lost;
     }
 
-    /** Completes when the log has the new segments; fails with a {@link ReadFailure} if no replica provides the records. */
+    /**
+     * Completes when the log has the new segments; fails with a {@link ReadFailure} if no replica provides the records.
+     */
     CompletableFuture<Void> run() {
         return log.compaction().pause(() -> {
             steps.requireCurrent();
@@ -73,11 +75,13 @@ final class Repair {
                             .noneMatch(defect -> defect.offsets().overlaps(check.served()))) {
                 return splice();
             }
-            return fromAnySource(this::copyAll, List.of()).exceptionallyCompose(error -> {
-                requireAcceptedLoss(error);
-                log.compaction().markDirty();
-                return splice();
-            });
+            return sealIfCompacted(new OffsetRange(copiedEnd(), log.highWatermark()))
+                    .thenCompose(ready -> fromAnySource(this::copyAll, List.of()))
+                    .exceptionallyCompose(error -> {
+                        requireAcceptedLoss(error);
+                        log.compaction().markDirty();
+                        return splice();
+                    });
         });
     }
 
@@ -109,14 +113,48 @@ final class Repair {
                                 .toList()));
     }
 
-    private CompletableFuture<Void> copyAll(int broker) {
-        List<Sealed> all = log.integrity().sealed(OffsetRange.ALL).toList();
-        var range = new OffsetRange(
-                log.logStartOffset(), all.get(all.size() - 1).offsets().end());
-        if (range.end() < log.compaction().firstDirtyOffset()) {
+    /** The end of the segments that {@link #copyAll} replaces. */
+    private long copiedEnd() {
+        return log.integrity()
+                .sealed(OffsetRange.ALL)
+                .mapToLong(each -> each.offsets().end())
+                .max()
+                .orElseThrow(AuditSteps.Outdated::new);
+    }
+
+    /**
+     * A follower that has copied a compacted log lacks tombstones and markers even in its active segment. The repair
+     * has to replace that segment as well, or it could bring back the records that they delete or abort.
+     */
+    private CompletableFuture<Void> sealIfCompacted(OffsetRange tail) {
+        if (tail.isEmpty()) {
+            return completedFuture(null);
+        }
+        return ReplicaReads.read(log, steps.threads(), tail)
+                .thenCompose(chunk -> steps.pause(chunk.sizeInBytes()).thenApply(over -> chunk))
+                .thenCompose(chunk -> {
+                    if (!chunk.compacted()) {
+                        return sealIfCompacted(tail.from(chunk.nextOffset()));
+                    }
+                    if (chunk.nextOffset() > log.integrity().sealedEnd()) {
+                        log.integrity().seal(log.config().segments());
+                    }
+                    requireCopiedUpTo(chunk.nextOffset());
+                    return sealIfCompacted(tail.from(copiedEnd()));
+                });
+    }
+
+    private void requireCopiedUpTo(long compactedEnd) {
+        if (copiedEnd() < compactedEnd) {
             throw new ApiException(
                     ErrorCode.OFFSET_NOT_AVAILABLE, "the high watermark has not reached the compacted records yet");
         }
+    }
+
+    private CompletableFuture<Void> copyAll(int broker) {
+        requireCopiedUpTo(log.compaction().firstDirtyOffset());
+        List<Sealed> all = log.integrity().sealed(OffsetRange.ALL).toList();
+        var range = new OffsetRange(log.logStartOffset(), copiedEnd());
         return rewrite(
                 all,
                 new TransactionReplay(log),
@@ -139,9 +177,15 @@ final class Repair {
             }
             Sealed before =
                     log.integrity().sealed(OffsetRange.of(base - 1)).findFirst().orElseThrow(AuditSteps.Outdated::new);
+            var earlier = new SegmentCheck(steps.on(List.of(before)), before, rules, transactions);
             return replayBefore(before, transactions)
-                    .thenCompose(replayed ->
-                            new SegmentCheck(steps.on(List.of(before)), before, rules, transactions).run(bytes -> {}));
+                    .thenCompose(replayed -> earlier.run(bytes -> {}))
+                    .thenRun(() -> {
+                        if (!earlier.defects().isEmpty() || steps.quarantine().isDamaged(before.offsets())) {
+                            steps.quarantine().suspect(before.offsets());
+                            transactions.markIncomplete();
+                        }
+                    });
         });
     }
 
@@ -208,14 +252,14 @@ final class Repair {
                 .thenCompose(chunk -> steps.inBackground(() -> {
                     boolean empty = !chunk.batches().hasRemaining();
                     long firstOffset = empty
-                            ? range.end()
+                            ? chunk.nextOffset()
                             : new RecordBatch().wrap(chunk.batches(), 0).baseOffset();
                     if (firstOffset > range.start() && !check.mayHaveGaps()) {
                         throw new ReadFailure(
                                 ErrorCode.CORRUPT_MESSAGE, "it lacks " + range.below(firstOffset), firstOffset);
                     }
                     return empty
-                            ? range.end()
+                            ? chunk.nextOffset()
                             : drafts.append(Chunk.verify(chunk.batches(), range, check.mayHaveGaps(), batch -> false))
                                     .nextOffset();
                 }));

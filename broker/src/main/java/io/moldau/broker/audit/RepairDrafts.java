@@ -8,6 +8,7 @@ import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.SegmentDraft;
 import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
@@ -18,9 +19,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The segments that a repair writes beside the old ones, with all their indexes. One begins where each old one does, and
- * another whenever one is full: the offsets of a missing segment count as part of the segment before it. Created on the
- * partition's loop; the methods block, and are for one thread at a time.
+ * The segments that a repair writes beside the old ones, with all their indexes. One begins where each old one does,
+ * and another whenever one is full: the offsets of a missing segment count as part of the segment before it. Created on
+ * the partition's loop; the methods block, and are for one thread at a time.
  */
 final class RepairDrafts {
     private static final int WRITE_BUFFER_BYTES = 64 << 10;
@@ -68,6 +69,11 @@ final class RepairDrafts {
         if (batch.baseOffset() < nextOffset) {
             throw new ReadFailure(ErrorCode.KAFKA_STORAGE_ERROR, "no batch of it begins at offset " + nextOffset);
         }
+        if (batch.isControl() && !transactions.isComplete()) {
+            throw new ApiException(
+                    ErrorCode.KAFKA_STORAGE_ERROR,
+                    "its transactions may begin in an earlier segment, which is damaged");
+        }
         beginDraftsUpTo(batch.baseOffset());
         boolean full = last().sizeInBytes() > Math.max(0, limits.maxBytes() - batch.sizeInBytes());
         if (full || batch.lastOffset() - last().baseOffset() > Integer.MAX_VALUE) {
@@ -114,7 +120,10 @@ final class RepairDrafts {
         return drafts.get(drafts.size() - 1);
     }
 
-    /** Completes the drafts, and makes them durable with the checkpoints on which they rely: log start and first dirty offset. */
+    /**
+     * Completes the drafts, and makes them durable with the checkpoints on which they rely: log start and first dirty
+     * offset.
+     */
     List<SegmentDraft> finish() throws IOException {
         beginDraftsUpTo(endOffset);
         finishDraft(endOffset);
@@ -127,7 +136,10 @@ final class RepairDrafts {
         return gaps;
     }
 
-    /** Closes the files, and deletes them if {@code delete}; otherwise the next start does. Returns how many drafts there were. */
+    /**
+     * Closes the files, and deletes them if {@code delete}; otherwise the next start does. Returns how many drafts
+     * there were.
+     */
     int discard(boolean delete) throws IOException {
         for (SegmentDraft draft : drafts) {
             if (delete) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * The replicas that are damaged or suspected, and when each is audited: at once, and then with growing pauses as long as
- * it needs further audits. One such audit runs at a time. Owned by the auditor's loop.
+ * The replicas that are damaged or suspected, and when each is audited: at once, and then with growing pauses as long
+ * as it needs further audits. One such audit runs at a time. Owned by the auditor's loop.
  */
 final class RepairQueue {
     private static final long FIRST_PAUSE_MS = 500;
@@ -66,7 +66,10 @@ final class RepairQueue {
                         .count();
     }
 
-    /** A healthy replica pauses as well: a reader that fails for another reason must not cause one audit after the other. */
+    /**
+     * A healthy replica pauses as well: a reader that fails for another reason must not cause one audit after the
+     * other.
+     */
     private void onAudited() {
         for (TopicPartition partition : running) {
             long pauseMs = pausesMs.getOrDefault(partition, FIRST_PAUSE_MS);

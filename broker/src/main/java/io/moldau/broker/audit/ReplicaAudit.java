@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
-/** Audits the sealed segments of one replica, oldest first, and repairs the damaged ones. On the partition's loop; used once. */
+/**
+ * Audits the sealed segments of one replica, oldest first, and repairs the damaged ones. On the partition's loop; used
+ * once.
+ */
 final class ReplicaAudit {
     /** How often a segment is read at most: again after each repair, and after each change by the log. */
     private static final int MAX_ROUNDS = 5;
@@ -140,7 +143,9 @@ final class ReplicaAudit {
                 })
                 .thenCompose(verdict -> {
                     if (verdict instanceof Verdict.Damaged damaged) {
-                        return repair(own, check, damaged);
+                        return repair(own, check, damaged, true);
+                    } else if (verdict instanceof Verdict.Unproven unproven) {
+                        return repair(own, check, unproven.damage(), false);
                     } else if (verdict instanceof Verdict.Healthy healthy) {
                         steps.quarantine().update(segment.offsets(), List.of());
                         listener.onHealthy(healthy.compared());
@@ -151,14 +156,17 @@ final class ReplicaAudit {
                 });
     }
 
-    private CompletableFuture<Boolean> repair(AuditSteps own, SegmentCheck check, Verdict.Damaged damage) {
+    private CompletableFuture<Boolean> repair(
+            AuditSteps own, SegmentCheck check, Verdict.Damaged damage, boolean proven) {
         List<OffsetRange> ranges = damage.defects().stream()
                 .map(Defect::offsets)
                 .filter(range -> !range.isEmpty())
                 .toList();
         OffsetRange offsets = ranges.stream().reduce(OffsetRange::span).orElse(check.served());
-        steps.quarantine().update(check.served().from(log.logStartOffset()), ranges);
-        var repair = new Repair(own.limitedBy(repairThrottle), check, damage, rules, acceptsLoss);
+        if (proven) {
+            steps.quarantine().update(check.served().from(log.logStartOffset()), ranges);
+        }
+        var repair = new Repair(own.limitedBy(repairThrottle), check, damage, rules, proven && acceptsLoss);
         return repair.run().handle((installed, error) -> {
             if (error == null) {
                 report(
@@ -170,14 +178,11 @@ final class ReplicaAudit {
             }
             own.requireCurrent();
             Throwable cause = AuditSteps.causeOf(error);
-            boolean mayPass =
+            boolean isTransient =
                     cause instanceof ApiException || ReadFailure.of(cause).isTransient();
-            withoutCopy |= !mayPass;
-            report(
-                    check,
-                    offsets,
-                    mayPass ? Result.WAITING : Result.NO_HEALTHY_COPY,
-                    damage.problem() + "; " + cause.getMessage());
+            Result result = isTransient ? Result.WAITING : Result.NO_HEALTHY_COPY;
+            withoutCopy |= proven && !isTransient;
+            report(check, offsets, proven ? result : Result.UNDECIDED, damage.problem() + "; " + cause.getMessage());
             return true;
         });
     }

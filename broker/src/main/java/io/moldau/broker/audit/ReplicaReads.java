@@ -18,7 +18,9 @@ import io.netty.buffer.Unpooled;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Reads chunks of a replica, leader or follower, for the audits of other replicas. On the partition's loop; stateless. */
+/**
+ * Reads chunks of a replica, leader or follower, for the audits of other replicas. On the partition's loop; stateless.
+ */
 public final class ReplicaReads {
     private ReplicaReads() {}
 
@@ -34,6 +36,7 @@ public final class ReplicaReads {
                         .nextOffset(chunk.nextOffset())
                         .sizeInBytes(chunk.sizeInBytes())
                         .checksum(chunk.checksum())
+                        .compacted(chunk.compacted())
                         .records(
                                 request.withRecords()
                                         ? new MemoryRecords(Unpooled.wrappedBuffer(chunk.batches()))
@@ -44,6 +47,7 @@ public final class ReplicaReads {
                     return ReadReplicaResponse.builder()
                             .errorCode(failure.error().code())
                             .errorMessage(failure.reason())
+                            .logEndOffset(log.endOffset())
                             .nextOffset(failure.nextOffset())
                             .build();
                 });

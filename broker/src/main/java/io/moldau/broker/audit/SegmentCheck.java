@@ -48,9 +48,12 @@ final class SegmentCheck {
     private int fileBytes;
     private long nextOffset;
     private long checksum;
-    private boolean foundGap;
+    private boolean foundCompaction;
 
-    /** The defect that the last batch would be, if offsets are missing before it: only the next batch confirms its offset. */
+    /**
+     * The defect that the last batch would be, if offsets are missing before it: only the next batch confirms its
+     * offset.
+     */
     private @Nullable Defect unconfirmed;
 
     /** A defect whose end is not known yet. */
@@ -174,7 +177,7 @@ final class SegmentCheck {
     }
 
     private void accept(RecordBatch batch, Files files) throws IOException {
-        foundGap |= unconfirmed != null && openDefect == null && defects.isEmpty();
+        foundCompaction |= Chunk.isRewritten(batch) || (unconfirmed != null && openDefect == null && defects.isEmpty());
         endDefect(batch.baseOffset());
         unconfirmed = batch.baseOffset() > nextOffset ? defectOf(batch, "") : null;
         if (batch.lastOffset() >= logStartOffset) {
@@ -279,9 +282,9 @@ final class SegmentCheck {
         return checksumOfWrongEpochs;
     }
 
-    /** Whether the log is compacted, or has gaps between valid batches here because it once was. */
+    /** Whether the log is compacted, or the valid batches here show that it once was. */
     boolean mayHaveGaps() {
-        return compacted || foundGap;
+        return compacted || foundCompaction;
     }
 
     /** The {@linkplain Chunk#checksum checksum} of the {@link #served} offsets. */

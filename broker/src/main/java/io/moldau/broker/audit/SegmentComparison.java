@@ -17,8 +17,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a segment by its {@link SegmentCheck} and by the checksums that other replicas have for the same offsets. On the
- * partition's loop; used once.
+ * Judges a segment by its {@link SegmentCheck} and by the checksums that other replicas have for the same offsets. On
+ * the partition's loop; used once.
  */
 final class SegmentComparison {
     private final AuditSteps steps;
@@ -54,6 +54,10 @@ final class SegmentComparison {
             List<Defect> defects = new ArrayList<>(check.defects());
             if (missing) {
                 defects.add(check.gapAtEnd());
+                if (compacted && !isQuarantined(check.served()) && indexProblem() == null) {
+                    return completedFuture(new Verdict.Unproven(new Verdict.Damaged(
+                            "another replica has records that are lost or compacted here", defects, others)));
+                }
             }
             if (!defects.isEmpty()) {
                 return completedFuture(new Verdict.Damaged(defects, others));
@@ -73,6 +77,10 @@ final class SegmentComparison {
         if (steps.quarantine().isAcceptedGap(gap)) {
             return completedFuture(false);
         }
+        if (compacted && isQuarantined(gap)) {
+            // Even if no replica has records there: the lost ones may be tombstones of values that only this one keeps.
+            return completedFuture(true);
+        }
         return ask(
                         broker -> steps.read(broker, gap, false).thenApply(chunk -> (long) chunk.sizeInBytes()),
                         bytes -> bytes > 0)
@@ -80,9 +88,7 @@ final class SegmentComparison {
                     if (votes.brokersWith(0).size() < votes.answers().size()) {
                         return true;
                     } else if (votes.isIncomplete()) {
-                        return !compacted
-                                || isQuarantined(gap)
-                                || steps.quarantine().isSuspected(gap);
+                        return !compacted;
                     } else if (votes.answers().isEmpty() && (!check.mayHaveGaps() || isQuarantined(gap))) {
                         return true;
                     }
@@ -177,7 +183,18 @@ final class SegmentComparison {
     }
 
     private CompletableFuture<Votes> askForChecksums(OffsetRange range, LongPredicate suffices) {
-        return ask(broker -> checksumOf(range, rest -> steps.read(broker, rest, false)), suffices);
+        return ask(
+                broker -> checksumOf(
+                        range, rest -> steps.read(broker, rest, false).thenApply(this::requireComparable)),
+                suffices);
+    }
+
+    /** A topic may have lost its policy of compaction after only some replicas had cleaned. */
+    private Chunk requireComparable(Chunk chunk) {
+        if (chunk.compacted() && !check.mayHaveGaps()) {
+            throw new ReadFailure(ErrorCode.CORRUPT_MESSAGE, "it has compacted these offsets");
+        }
+        return chunk;
     }
 
     /** Asks one replica after the other, until an answer suffices. */

@@ -29,10 +29,14 @@ final class TransactionReplay {
 
     private final long logStartOffset;
 
-    /** Whether a snapshot shows the transactions that are open in the log: compaction removes markers, and not from snapshots. */
+    /**
+     * Whether a snapshot shows the transactions that are open in the log: compaction removes markers, and not from
+     * snapshots.
+     */
     private final boolean trustsSnapshots;
 
     private final LogContext context;
+    private boolean complete = true;
 
     /** Call it on the partition's loop. */
     TransactionReplay(Log log) {
@@ -85,6 +89,15 @@ final class TransactionReplay {
         }
         return new AbortedTransaction(
                 batch.producerId(), firstOffset, batch.baseOffset(), Math.min(firstOpenOffset(), batch.nextOffset()));
+    }
+
+    /** Notes that the replay has missed damaged batches, which may have begun or ended transactions. */
+    void markIncomplete() {
+        complete = false;
+    }
+
+    boolean isComplete() {
+        return complete;
     }
 
     /** Where the oldest open transaction begins, or {@code MAX_VALUE}. */

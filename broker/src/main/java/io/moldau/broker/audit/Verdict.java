@@ -19,6 +19,12 @@ sealed interface Verdict {
         }
     }
 
+    /**
+     * A compacted segment ends with a gap in which another replica has records. Lost files look like that, and so does
+     * what Kafka's cleaner leaves. A repair is right in both cases, but readers do not wait for it.
+     */
+    record Unproven(Damaged damage) implements Verdict {}
+
     /** Something is wrong, but this replica may be the one that is right: nothing is changed. */
     record Undecided(String problem) implements Verdict {}
 }

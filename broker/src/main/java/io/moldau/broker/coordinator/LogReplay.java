@@ -83,6 +83,7 @@ final class LogReplay {
             if (after == null) {
                 done.accept(before.failed("the log directory failed"));
             } else if (after.failure() != null) {
+                log.integrity().suspectSegmentOf(slice);
                 done.accept(after);
             } else {
                 runOn(after, end, done);

@@ -7,7 +7,6 @@ import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.Segment;
-import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -36,6 +35,7 @@ public final class Log {
     private final LogDurability durability;
     private final LogAppender appender;
     private final LogReader reader;
+    private final LogSearch search;
     private TopicConfig config;
     private @Nullable Uuid topicId;
 
@@ -49,6 +49,7 @@ public final class Log {
         this.durability = state.durability();
         this.appender = new LogAppender(context, state, cursor);
         this.reader = new LogReader(context, state, cursor);
+        this.search = new LogSearch(context, state, cursor, reader);
         appender.chooseJitter(config.segments());
         compaction().configure(config.compaction());
     }
@@ -230,29 +231,13 @@ public final class Log {
         return reader.aborted(fromOffset, slice);
     }
 
-    /** The first record whose timestamp is at least {@code timestamp}, or null. May wait for the disk. */
-    public @Nullable TimestampedOffset offsetForTimestamp(long timestamp) {
-        return reader.first(timestamp);
-    }
-
-    /** The first record with the largest timestamp (KIP-734), or null if there is none. */
-    public @Nullable TimestampedOffset offsetOfMaxTimestamp() {
-        return reader.maxTimestamp();
-    }
-
-    /** The first offset of each segment, with the time of the segment's last append. */
-    public List<TimestampedOffset> segmentStarts() {
-        return reader.segmentStarts();
-    }
-
-    /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */
-    public List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
-        return reader.split(startOffset, endOffset, rangeBytes, maxRanges);
+    public LogSearch search() {
+        return search;
     }
 
     /** What the next round of retention does with each segment, and why. May wait for the disk. */
     public List<SegmentRetention> segmentRetention(long nowMs) {
-        return reader.retention(config.retention(), nowMs);
+        return search.retention(config.retention(), nowMs);
     }
 
     /** Where an epoch ends in this log: followers and consumers compare it with their own position. */

@@ -2,6 +2,7 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.BatchChecksum;
+import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentDraft;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What audits and repairs need of a log: its sealed segments, whether they have changed, and their replacement. Owned by
- * the log, on the partition's loop.
+ * What audits and repairs need of a log: its sealed segments, whether they have changed, and their replacement. Owned
+ * by the log, on the partition's loop.
  */
 public final class LogIntegrity {
     private static final Logger LOG = LoggerFactory.getLogger(LogIntegrity.class);
@@ -98,6 +99,14 @@ public final class LogIntegrity {
         }
     }
 
+    /** Requests an audit of the segment of a slice whose batches a reader could not decode, if it is sealed. */
+    public void suspectSegmentOf(LogSlice slice) {
+        long offset = Math.max(slice.baseOffset(), state.start());
+        if (offset < sealedEnd()) {
+            quarantine.suspect(OffsetRange.of(offset));
+        }
+    }
+
     /** Requests an audit if an operation failed because of damage; any other I/O error takes the directory offline. */
     void onFailure(String operation, Exception error) {
         if (error instanceof IOException e && !context.isLostFile(e)) {
@@ -112,9 +121,14 @@ public final class LogIntegrity {
     public void sealIfSuspected(TopicConfig.Segments limits) {
         context.requireWritable();
         OffsetRange toAudit = quarantine.toAudit();
-        if (toAudit != null
-                && toAudit.overlaps(new OffsetRange(sealedEnd(), state.end()))
-                && !state.durability().isTruncationPending()) {
+        if (toAudit != null && toAudit.overlaps(new OffsetRange(sealedEnd(), state.end()))) {
+            seal(limits);
+        }
+    }
+
+    /** Seals the active segment, which must have records, unless a truncation is pending. */
+    public void seal(TopicConfig.Segments limits) {
+        if (!state.durability().isTruncationPending()) {
             try {
                 state.roll(state.end(), limits, context.clock().wallMs());
             } catch (IOException e) {

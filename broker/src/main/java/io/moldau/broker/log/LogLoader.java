@@ -10,6 +10,7 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
 import io.moldau.broker.log.recovery.CorruptTail;
+import io.moldau.broker.log.recovery.IndexCheck;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.recovery.StaleFiles;
 import io.moldau.broker.log.segment.CorruptSegmentException;
@@ -70,6 +71,7 @@ public final class LogLoader {
         var stale = new StaleFiles(disk, directory, recovery.cursor());
         Set<String> files = stale.clear(trustedOffsets(context, lastRun));
         var quarantine = new Quarantine(context, files);
+        stale.missing().forEach(quarantine::addMissing);
         List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? StoredEpochs.read(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
@@ -104,7 +106,7 @@ public final class LogLoader {
         long endOffset = segments.active().endOffset();
         epochs.truncateFromEnd(endOffset);
         epochs.truncateFromStart(startOffset);
-        quarantine.loaded(stale.missing(), new OffsetRange(startOffset, endOffset));
+        quarantine.loaded(new OffsetRange(startOffset, endOffset));
         segments.active().unseal();
 
         var producers = new ProducerLog(
@@ -224,9 +226,7 @@ public final class LogLoader {
                     segment.seal();
                 }
             } else if (next != null && !segment.indexesPlausible()) {
-                // The segment may be the damaged one: shorter than its index.
-                quarantine.suspect(new OffsetRange(segment.baseOffset(), next.baseOffset()));
-                rebuildIndexes(segment);
+                rebuildIndexes(context, segment, quarantine);
             }
         }
         if (recovered > 0) {
@@ -249,9 +249,16 @@ public final class LogLoader {
         return new CorruptTail(segment.logPath(), segment.sizeInBytes(), 0, segment.endOffset(), reason, false);
     }
 
-    private void rebuildIndexes(Segment segment) throws IOException {
+    /** The segment may be the damaged one. In a compacted log only its old index shows that it has lost its end. */
+    private void rebuildIndexes(LogContext context, Segment segment, Quarantine quarantine) throws IOException {
+        var offsets = new OffsetRange(segment.baseOffset(), segment.endOffset());
+        quarantine.suspect(offsets);
+        boolean isShort = IndexCheck.pointsBeyond(context.disk(), context.directory(), segment);
         try {
             segment.rebuildIndexes(recovery.cursor(), "they are missing or do not fit the segment");
+            if (isShort && !segment.seek(recovery.cursor(), offsets.end() - 1)) {
+                quarantine.addMissing(OffsetRange.of(offsets.end() - 1));
+            }
         } catch (CorruptSegmentException e) {
             LOG.error("{}", e.getMessage());
         }

@@ -9,20 +9,17 @@ import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
-import io.moldau.broker.log.segment.SegmentRange;
-import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds batches and records in a log's segments. A reader neither gets nor passes offsets in the {@link Quarantine}.
+ * Finds batches by offset in a log's segments. A reader neither gets nor passes offsets in the {@link Quarantine}.
  * Other damage that it meets requests an audit; an I/O error takes
  * the directory offline. Owned by the log.
  */
@@ -44,11 +41,6 @@ final class LogReader {
         this.segments = state.segments();
         this.cursor = cursor;
         this.quarantine = state.integrity().quarantine();
-    }
-
-    private interface Search<T> {
-        @Nullable
-        T run() throws IOException;
     }
 
     /**
@@ -101,7 +93,7 @@ final class LogReader {
             }
         }
         if (damaged != null) {
-            throw refusal(damaged);
+            throw quarantine.refusal(damaged);
         }
         return LogSlice.empty(offset);
     }
@@ -170,7 +162,7 @@ final class LogReader {
             // The index of a missing segment is missing as well, and may have listed a transaction of this slice.
             if (damaged.end() > fromOffset
                     && segments.get(segments.floor(damaged.end())).baseOffset() == damaged.end()) {
-                throw refusal(damaged);
+                throw quarantine.refusal(damaged);
             }
         }
         try {
@@ -178,75 +170,16 @@ final class LogReader {
             return segments.abortedTransactions(
                     fromOffset, segment.offsetBoundAt(slice.position() + slice.sizeInBytes()));
         } catch (CorruptSegmentException | IOException e) {
-            throw failure(e, sealedFrom(fromOffset));
+            throw failureFrom(fromOffset, e);
         }
     }
 
-    /** The first record whose timestamp is at least {@code timestamp}. */
-    @Nullable
-    TimestampedOffset first(long timestamp) {
-        TimestampedOffset found = search(() -> new TimestampSearch(segments, cursor, state.start()).first(timestamp));
-        requireUndamagedBelow(found == null ? state.end() : found.offset() + 1);
-        return found;
-    }
-
-    /** The first record with the largest timestamp. */
-    @Nullable
-    TimestampedOffset maxTimestamp() {
-        requireUndamagedBelow(state.end());
-        return search(() -> new TimestampSearch(segments, cursor, state.start()).maxTimestamp());
-    }
-
-    /** A damaged batch may have the timestamp that a search wants. */
-    private void requireUndamagedBelow(long offset) {
-        OffsetRange damaged = quarantine.firstDamaged(state.start(), offset);
-        if (damaged != null) {
-            throw refusal(damaged);
-        }
-    }
-
-    private <T> @Nullable T search(Search<T> search) {
-        context.requireOpen();
-        try {
-            return search.run();
-        } catch (CorruptSegmentException | IOException e) {
-            throw failure(e, sealedFrom(state.start()));
-        } finally {
-            cursor.stop();
-        }
-    }
-
-    /** What the next round of retention does with each segment. */
-    List<SegmentRetention> retention(TopicConfig.Retention rules, long nowMs) {
-        return Objects.requireNonNull(
-                search(() -> new Retention(rules, state.start(), state.highWatermark(), nowMs, segments.sizeInBytes())
-                        .explain(segments, cursor)));
-    }
-
-    List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
-        return Objects.requireNonNull(
-                search(() -> SegmentRange.split(segments, cursor, startOffset, endOffset, rangeBytes, maxRanges)));
-    }
-
-    List<TimestampedOffset> segmentStarts() {
-        context.requireOpen();
-        return segments.all().stream()
-                .map(segment -> new TimestampedOffset(
-                        segment.lastAppendMs(), Math.max(segment.baseOffset(), state.start()), -1))
-                .toList();
-    }
-
-    /** What to suspect after a failure anywhere from an offset on: known damage, or else all these sealed segments. */
-    private OffsetRange sealedFrom(long offset) {
+    /** The error for a failure anywhere from an offset on. Suspects known damage, or else all these sealed segments. */
+    ApiException failureFrom(long offset, Exception error) {
         OffsetRange known = quarantine.firstDamaged(offset, state.end());
-        if (known != null) {
-            return known;
-        }
-        return new OffsetRange(offset, Math.max(offset + 1, state.integrity().sealedEnd()));
-    }
-
-    private ApiException refusal(OffsetRange damaged) {
-        return quarantine.refusal(damaged + " of " + context.partition() + " are damaged");
+        var sealed =
+                new OffsetRange(offset, Math.max(offset + 1, state.integrity().sealedEnd()));
+        return failure(error, known == null ? sealed : known);
     }
 
     private ApiException failure(Exception error, OffsetRange suspected) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The offsets of a log that are known to be damaged, which no reader gets or passes, and those that are suspected, which
- * an audit has to check. A restart keeps the former. Owned by the log.
+ * The offsets of a log that are known to be damaged, which no reader gets or passes, and those that are suspected,
+ * which an audit has to check. A restart keeps the former. Owned by the log.
  */
 public final class Quarantine {
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
@@ -53,13 +53,21 @@ public final class Quarantine {
         }
     }
 
-    /** Adds the offsets of the segments that the loader missed, and forgets those that the log no longer has. Blocks. */
-    void loaded(List<OffsetRange> missing, OffsetRange log) throws IOException {
+    /** Adds offsets whose records the loader has not found; before {@link #loaded}. */
+    void addMissing(OffsetRange range) {
+        if (damaged.stream().noneMatch(known -> known.contains(range))) {
+            damaged = replaced(range, List.of(range));
+            unsaved = true;
+        }
+    }
+
+    /** Forgets the offsets that the log no longer has, and writes what the loader has changed. Blocks. */
+    void loaded(OffsetRange log) throws IOException {
         QuarantineFile before = content();
-        missing.forEach(range -> damaged = replaced(range, List.of(range)));
         damaged = within(damaged, log);
         gaps = within(gaps, log);
-        if (!content().equals(before)) {
+        if (unsaved || !content().equals(before)) {
+            unsaved = false;
             content().write(context.disk(), context.directory());
         }
     }
@@ -174,6 +182,10 @@ public final class Quarantine {
                 auditor == null || beyondRepair ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR, message);
     }
 
+    ApiException refusal(OffsetRange range) {
+        return refusal(range + " of " + context.partition() + " are damaged");
+    }
+
     private QuarantineFile content() {
         return new QuarantineFile(damaged, gaps);
     }
@@ -187,7 +199,10 @@ public final class Quarantine {
         }
     }
 
-    /** Starts to make the names of the segments durable, then this state: no crash may undo a repair and keep its release. */
+    /**
+     * Starts to make the names of the segments durable, then this state: no crash may undo a repair and keep its
+     * release.
+     */
     void save() {
         unsaved = saving;
         if (saving) {

@@ -8,6 +8,7 @@ import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogLoader;
 import io.moldau.broker.log.Quarantine;
 import io.moldau.broker.log.checkpoint.LastShutdown;
+import io.moldau.broker.log.checkpoint.QuarantineFile;
 import io.moldau.broker.log.clean.CleanerLimits;
 import io.moldau.broker.log.clean.CleanerThrottle;
 import io.moldau.broker.log.directory.LogContext;
@@ -42,7 +43,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** A replica on a disk in memory, which reads the other replicas of its list directly. Its broker id is its place there. */
+/**
+ * A replica on a disk in memory, which reads the other replicas of its list directly. Its broker id is its place there.
+ */
 final class AuditedReplica implements Peers, ReplicaAudit.Listener {
     /** The size of the batches of {@link #withRecords}, which have two records each. */
     static final int BATCH_BYTES = Batches.of(2, 1).sizeInBytes();
@@ -75,7 +78,9 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
         this.log = loader.create(context(), new Uuid(1, 2), config);
     }
 
-    /** Empty replicas whose segments end at different offsets: the first has room for four batches, the next for five. */
+    /**
+     * Empty replicas whose segments end at different offsets: the first has room for four batches, the next for five.
+     */
     static List<AuditedReplica> empty(int count, String policy) throws IOException {
         var scheduler = new ManualScheduler();
         ManualLoop loop = scheduler.loop("partition");
@@ -100,12 +105,17 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
     /** Replicas of offsets 0 to 39 in two leader epochs. The segments of the first one begin at multiples of 8. */
     static List<AuditedReplica> withRecords(int count) throws IOException {
         List<AuditedReplica> all = empty(count, "delete");
-        for (AuditedReplica replica : all) {
-            for (int i = 0; i < 20; i++) {
-                replica.append(Batches.of(2, 1_000 + i), i < 6 ? 1 : 2);
+        all.forEach(AuditedReplica::appendAllBut);
+        return all;
+    }
+
+    /** Appends the batches of {@link #withRecords}, as if compaction had removed those at some base offsets. */
+    void appendAllBut(Integer... removed) {
+        for (int i = 0; i < 20; i++) {
+            if (!List.of(removed).contains(2 * i)) {
+                appendAt(2L * i, Batches.of(2, 1_000 + i), i < 6 ? 1 : 2);
             }
         }
-        return all;
     }
 
     private LogContext context() throws IOException {
@@ -126,7 +136,11 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
     }
 
     void append(RecordBatch batch, int epoch) {
-        batch.setBaseOffset(log.endOffset());
+        appendAt(log.endOffset(), batch, epoch);
+    }
+
+    private void appendAt(long offset, RecordBatch batch, int epoch) {
+        batch.setBaseOffset(offset);
         batch.setPartitionLeaderEpoch(epoch);
         run(() -> {
             log.appendAsFollower(batch.buffer(), 1);
@@ -145,6 +159,13 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
 
     void restart() throws IOException {
         stop();
+        start(LastShutdown.CLEAN);
+    }
+
+    /** Kafka leaves gaps at the ends of segments, and no file that lists them. */
+    void restartAfterKafka() throws IOException {
+        stop();
+        disk.delete(PARTITION + "/" + QuarantineFile.NAME);
         start(LastShutdown.CLEAN);
     }
 
@@ -216,7 +237,9 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
         return joined.toByteArray();
     }
 
-    /** The offset at which a consumer gets an error, or the log's end. Fails if it gets a damaged batch or skips one. */
+    /**
+     * The offset at which a consumer gets an error, or the log's end. Fails if it gets a damaged batch or skips one.
+     */
     long readFrom(long offset) throws IOException {
         long next = offset;
         try {

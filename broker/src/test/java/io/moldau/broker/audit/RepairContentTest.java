@@ -66,7 +66,7 @@ class RepairContentTest {
     }
 
     /** Two producers whose transactions overlap each other and the ends of segments; every third one commits. */
-    private static AuditedReplica transactional() throws IOException {
+    private static List<AuditedReplica> transactional() throws IOException {
         List<AuditedReplica> replicas = AuditedReplica.empty(2, "delete");
         for (AuditedReplica replica : replicas) {
             for (int i = 0; i < 12; i++) {
@@ -78,12 +78,31 @@ class RepairContentTest {
             }
         }
         assertThat(replicas.get(0).audit()).isEmpty();
-        return replicas.get(0);
+        return replicas;
+    }
+
+    @Test
+    void abortedTransactionsAreNotDerivedFromDamagedBatches() throws IOException {
+        List<AuditedReplica> replicas = transactional();
+        AuditedReplica replica = replicas.get(0);
+        byte[] original = replica.bytes(".txnindex");
+        replica.cut(4, ".log", 0);
+        replica.disk.delete(AuditedReplica.path(8, ".snapshot"));
+        replica.disk.delete(AuditedReplica.path(8, ".index"));
+        replicas.get(1).isLive = false;
+        replica.audit();
+        assertThat(replica.bytes(".txnindex")).isEqualTo(original);
+
+        replicas.get(1).isLive = true;
+        replica.audit();
+
+        assertThat(replica.bytes(".txnindex")).isEqualTo(original);
+        assertThat(replica.audit()).isEmpty();
     }
 
     @Test
     void everyByteOfAnAbortedTransactionIsRepaired() throws IOException {
-        AuditedReplica replica = transactional();
+        AuditedReplica replica = transactional().get(0);
         byte[] original = replica.bytes(".txnindex");
         for (int position = 0; position < 34; position++) {
             replica.flip(8, ".txnindex", position);
@@ -95,7 +114,7 @@ class RepairContentTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMissingSegmentGetsItsAbortedTransactionsBack(boolean restarts) throws IOException {
-        AuditedReplica replica = transactional();
+        AuditedReplica replica = transactional().get(0);
         byte[] original = replica.bytes(".txnindex");
         replica.deleteAllFilesOf(8);
         if (restarts) {

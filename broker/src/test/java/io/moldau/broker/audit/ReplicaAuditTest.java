@@ -112,7 +112,7 @@ class ReplicaAuditTest {
         replica.restart();
         assertThat(replica.readFrom(0)).isEqualTo(10);
         assertThat(replica.readFrom(12)).isEqualTo(40);
-        assertThatThrownBy(() -> replica.run(() -> replica.log.offsetForTimestamp(1_015)))
+        assertThatThrownBy(() -> replica.run(() -> replica.log.search().offsetForTimestamp(1_015)))
                 .hasMessage("offsets 10 to 11 of orders-0 are damaged");
         replica.quarantine().onAuditNeeded(() -> {});
         assertThatThrownBy(() -> replica.read(10))
@@ -157,6 +157,16 @@ class ReplicaAuditTest {
             assertThat(each.audit()).isEmpty();
         }
         assertThat(replica.bytes(".log")).hasSize(19 * BATCH_BYTES).isEqualTo(other.bytes(".log"));
+    }
+
+    @Test
+    void aFollowerThatCannotPassTheDamageProvidesWhatItHas() throws IOException {
+        other.run(() -> other.log.truncateTo(12, 1));
+        replica.cut(8, ".log", 0);
+
+        assertThat(replica.audit()).containsExactly(Result.NO_HEALTHY_COPY);
+        assertThat(replica.await(replica.beginAudit(true))).containsExactly(Result.DROPPED);
+        assertThat(replica.findings.get(0).detail()).endsWith("; offsets 12 to 15 are lost");
     }
 
     @Test

@@ -177,7 +177,7 @@ final class LogFixture {
     }
 
     int segmentCount(Log log) {
-        return onLoop(() -> log.segmentStarts().size());
+        return onLoop(() -> log.search().segmentStarts().size());
     }
 
     void run(Runnable action) {

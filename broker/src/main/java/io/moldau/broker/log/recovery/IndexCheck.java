@@ -3,6 +3,7 @@ package io.moldau.broker.log.recovery;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.index.OffsetIndex;
 import io.moldau.broker.log.index.TimeIndex;
+import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.Closeable;
@@ -37,6 +38,13 @@ public final class IndexCheck implements Closeable {
                 TimeIndex.load(disk, SegmentFiles.path(directory, baseOffset, SegmentFiles.TIME_INDEX), baseOffset, 0);
         this.active = active;
         readPosition();
+    }
+
+    /** Whether the offset index on disk has an entry for a batch after the end of the segment's file. */
+    public static boolean pointsBeyond(Disk disk, String directory, Segment segment) throws IOException {
+        try (var check = new IndexCheck(disk, directory, segment.baseOffset(), false)) {
+            return check.offsets.lastPosition() >= Math.max(1, segment.sizeInBytes());
+        }
     }
 
     /** The position in the next entry of the offset index; {@code MAX_VALUE} if there is none. */

@@ -43,8 +43,8 @@ public final class StaleFiles {
 
     /**
      * Clears the directory.
-     * @param trusted the offsets whose segments must exist: not deleted, and not lost in a crash
      *
+     * @param trusted the offsets whose segments must exist: not deleted, and not lost in a crash
      * @return the names of the files that are left
      */
     public Set<String> clear(OffsetRange trusted) throws IOException {
@@ -96,9 +96,12 @@ public final class StaleFiles {
                 LOG.error("{}/{} is missing", directory, log);
                 missing.add(new OffsetRange(base, next));
                 if (base < logs.first()) {
-                    // An empty segment keeps the log start offset: followers would adopt a higher one, and delete their
-                    // copies.
-                    disk.open(directory + "/" + log, Access.WRITE).close();
+                    // An empty segment keeps the log start offset: followers would adopt a higher one, and delete
+                    // their copies. With the time of the next segment, it does not delay retention.
+                    String path = directory + "/" + log;
+                    disk.open(path, Access.WRITE).close();
+                    disk.setLastModifiedMs(
+                            path, disk.lastModifiedMs(SegmentFiles.path(directory, next, SegmentFiles.LOG)));
                     names.add(log);
                 }
             }
