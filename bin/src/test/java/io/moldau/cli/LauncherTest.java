@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,11 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs copies of the scripts in {@code bin}, with a java that prints how it is called. */
 class LauncherTest {
 
-    @TempDir
-    Path home;
+    private static final String RECORDING = "Preparing fast starts, once";
+
+    private Path home;
 
     @BeforeEach
-    void install() throws IOException {
+    void install(@TempDir Path directory) throws IOException {
+        home = directory.resolve("with blank");
         Files.createDirectories(home.resolve("bin/target"));
         for (String script : List.of("moldau", "kafka-server-start.sh")) {
             Files.copy(Path.of(script), home.resolve("bin").resolve(script));
@@ -43,14 +46,54 @@ class LauncherTest {
 
     @Test
     void eachJavaGetsItsKindOfArchive() throws IOException, InterruptedException {
-        Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$1\"\n");
+        installRecordingJava("17.0.1");
         Path archive = Files.writeString(home.resolve("bin/target/moldau.jsa"), "classes");
-        Path cache = Files.writeString(home.resolve("bin/target/moldau.aot"), "linked classes");
         assertThat(run(Map.of(), "bin/moldau", "--help"))
                 .containsExactly("-XX:SharedArchiveFile=" + archive.toRealPath());
+        installRecordingJava("25");
+        assertThat(run(Map.of(), "bin/moldau", "--help")).last().asString().startsWith("-XX:AOTCache=");
+    }
 
-        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
-        assertThat(run(Map.of(), "bin/moldau", "--help")).containsExactly("-XX:AOTCache=" + cache.toRealPath());
+    @Test
+    void aCacheServesOnlyTheJarsThatItWasRecordedFrom() throws IOException, InterruptedException {
+        installRecordingJava("25");
+        assertThat(run(Map.of(), "bin/moldau", "--help")).contains(RECORDING);
+        assertThat(run(Map.of(), "bin/moldau", "--help")).doesNotContain(RECORDING);
+
+        // An unpacked release has the times of its build.
+        Files.setLastModifiedTime(home.resolve("bin/target/moldau.jar"), FileTime.fromMillis(1_000));
+
+        assertThat(run(Map.of(), "bin/moldau", "--help")).contains(RECORDING);
+        assertThat(home.resolve("bin/target").toFile().list())
+                .filteredOn(name -> name.endsWith(".aot"))
+                .hasSize(1);
+    }
+
+    @Test
+    void anOperatorsOwnClassSharingReplacesTheCache() throws IOException, InterruptedException {
+        installRecordingJava("25");
+        assertThat(run(Map.of("KAFKA_OPTS", "-Xshare:off"), "bin/moldau", "dev"))
+                .isEmpty();
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"), "bin/moldau", "--help"))
+                .isEmpty();
+        Files.writeString(Files.createDirectory(home.resolve("config")).resolve("jvm.options"), "-Xshare:off");
+        assertThat(run(Map.of(), "bin/moldau", "dev")).isEmpty();
+        assertThat(run(Map.of("KAFKA_OPTS", "-Xshare:off"), "bin/moldau", "--help"))
+                .contains(RECORDING);
+    }
+
+    /** This java writes a cache on request, and prints the option that names an archive. */
+    private void installRecordingJava(String version) throws IOException {
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
+        Files.writeString(home.resolve("jdk/bin/java"), """
+                #!/bin/sh
+                for option; do
+                  case $option in
+                    -XX:AOTCacheOutput=*) echo classes >"${option#*=}" ;;
+                    -XX:AOTCache=* | -XX:SharedArchiveFile=* | -Xshare:auto) echo "$option" ;;
+                  esac
+                done
+                """);
     }
 
     @Test

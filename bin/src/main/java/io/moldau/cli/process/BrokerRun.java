@@ -80,7 +80,6 @@ final class BrokerRun {
      */
     StartedBrokers start(BrokerConfig config, Start start, BiConsumer<List<RunningBroker>, Duration> onReady)
             throws IOException {
-
         Path directory = logDirectory(console);
         requireWritable(directory);
         LogSetup.use(audience, directory);
