@@ -1,5 +1,6 @@
 package io.moldau.protocol.transport.netty;
 
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.FrameBudget;
 import io.netty.buffer.ByteBuf;
@@ -56,11 +57,12 @@ final class FrameDecoder {
     private boolean closed;
 
     /** @param frames receives each frame, with its bytes reserved from the budget; the receiver releases both */
-    FrameDecoder(int maxFrameBytes, FrameBudget budget, ByteBufAllocator allocator, Consumer<ByteBuf> frames) {
+    FrameDecoder(
+            int maxFrameBytes, FrameBudget budget, ByteBufAllocator allocator, Loop loop, Consumer<ByteBuf> frames) {
         this.maxFrameBytes = maxFrameBytes;
         this.budget = budget;
         this.allocator = allocator;
-        this.responses = new ResponseBuffers(allocator);
+        this.responses = new ResponseBuffers(allocator, loop);
         this.frames = frames;
     }
 

@@ -66,7 +66,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         this.peer = peer;
         this.budget = options.budget();
         this.handler = handler;
-        this.decoder = new FrameDecoder(options.maxFrameBytes(), budget, channel.alloc(), this::deliver);
+        this.decoder = new FrameDecoder(options.maxFrameBytes(), budget, channel.alloc(), loop, this::deliver);
         if (options.tls() == null) {
             channel.config()
                     .setRecvByteBufAllocator(new ReadBuffers(channel.config().getRecvByteBufAllocator(), decoder));

@@ -1,9 +1,11 @@
 package io.moldau.protocol.transport.netty;
 
+import io.moldau.protocol.runtime.Loop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -18,13 +20,20 @@ final class ResponseBuffers {
 
     private static final int MAX_KEPT_BYTES = 2 * MAX_FRAME_BYTES;
 
+    /** Buffers stay for this long after a large response began: a process may have hundreds of connections. */
+    static final int KEEP_MS = 1_000;
+
     private final ByteBufAllocator allocator;
+    private final Loop loop;
 
     /** This list has one reference to each buffer; a frame in use has another. */
     private final List<ByteBuf> kept = new ArrayList<>();
 
-    ResponseBuffers(ByteBufAllocator allocator) {
+    private Loop.Timer expiry = () -> {};
+
+    ResponseBuffers(ByteBufAllocator allocator, Loop loop) {
         this.allocator = allocator;
+        this.loop = loop;
     }
 
     /** An empty buffer of exactly this capacity, at most {@link #MAX_FRAME_BYTES}; the caller releases it. */
@@ -32,8 +41,14 @@ final class ResponseBuffers {
         if (bytes <= POOLED_BYTES) {
             return allocator.buffer(bytes, bytes);
         }
-        for (ByteBuf buffer : kept) {
-            if (buffer.refCnt() == 1 && buffer.capacity() >= bytes) {
+        expiry.cancel();
+        expiry = loop.schedule(KEEP_MS, this::clear);
+        for (Iterator<ByteBuf> buffers = kept.iterator(); buffers.hasNext(); ) {
+            ByteBuf buffer = buffers.next();
+            if (buffer.capacity() < bytes) {
+                buffers.remove();
+                buffer.release();
+            } else if (buffer.refCnt() == 1) {
                 return buffer.retainedSlice(0, bytes).clear();
             }
         }
@@ -48,9 +63,12 @@ final class ResponseBuffers {
         return frame;
     }
 
-    /** Keeps no buffer any longer: after a small response, and at the end. Frames in use stay valid. */
+    /** Keeps no buffer any longer: after a small response, a pause, and at the end. Frames in use stay valid. */
     void clear() {
-        kept.forEach(ByteBuf::release);
-        kept.clear();
+        if (!kept.isEmpty()) {
+            expiry.cancel();
+            kept.forEach(ByteBuf::release);
+            kept.clear();
+        }
     }
 }

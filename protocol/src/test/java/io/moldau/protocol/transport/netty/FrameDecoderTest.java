@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.transport.LeakGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,9 +27,11 @@ class FrameDecoderTest {
 
     private static final int MAX = 100_000;
 
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Loop loop = scheduler.loop("connection");
     private final CountingBudget budget = new CountingBudget();
     private final List<byte[]> frames = new ArrayList<>();
-    private final FrameDecoder decoder = new FrameDecoder(MAX, budget, ByteBufAllocator.DEFAULT, this::take);
+    private final FrameDecoder decoder = new FrameDecoder(MAX, budget, ByteBufAllocator.DEFAULT, loop, this::take);
 
     private void take(ByteBuf frame) {
         assertThat(frame.readerIndex()).isZero();
@@ -98,7 +102,7 @@ class FrameDecoderTest {
 
     @Test
     void theBufferOfAResponseIsReusedOnlyAfterItsLastSliceIsReleased() {
-        ResponseBuffers buffers = new ResponseBuffers(ByteBufAllocator.DEFAULT);
+        ResponseBuffers buffers = new ResponseBuffers(ByteBufAllocator.DEFAULT, loop);
         ByteBuf first = buffers.allocate(2_000_000).writeLong(1);
         ByteBuf slice = first.retainedSlice();
         first.release();
@@ -111,6 +115,20 @@ class FrameDecoderTest {
         assertThat(List.of(second.getLong(0), third.getLong(0))).containsExactly(2L, 1L);
         second.release();
         third.release();
+    }
+
+    @Test
+    void growingResponsesLeaveOneBufferAndAPauseNone() {
+        var allocator = new UnpooledByteBufAllocator(false);
+        ResponseBuffers buffers = new ResponseBuffers(allocator, loop);
+        for (int mebibytes = 2; mebibytes <= 5; mebibytes++) {
+            buffers.allocate(mebibytes << 20).release();
+        }
+        assertThat(allocator.metric().usedHeapMemory()).isEqualTo(5 << 20);
+
+        scheduler.advance(ResponseBuffers.KEEP_MS);
+
+        assertThat(allocator.metric().usedHeapMemory()).isZero();
     }
 
     @Test
@@ -172,7 +190,7 @@ class FrameDecoderTest {
     @Test
     void closingInAFrameHandlerDropsTheRemainingInput() throws Exception {
         List<FrameDecoder> self = new ArrayList<>();
-        FrameDecoder closing = new FrameDecoder(MAX, budget, ByteBufAllocator.DEFAULT, frame -> {
+        FrameDecoder closing = new FrameDecoder(MAX, budget, ByteBufAllocator.DEFAULT, loop, frame -> {
             take(frame);
             self.get(0).close();
         });
