@@ -109,7 +109,8 @@ final class SegmentIndexes {
         if ((long) bytesSinceEntry + batchBytes <= intervalBytes) {
             return;
         }
-        int entries = 1 + batchBytes / Math.max(1, intervalBytes);
+        // A batch takes one entry at most, however small the interval is.
+        int entries = 1 + batchBytes / Math.max(RecordBatch.HEADER_SIZE, intervalBytes);
         offsets.reserve(entries);
         times.reserve(entries + 1);
     }
