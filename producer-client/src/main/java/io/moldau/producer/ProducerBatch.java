@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records of one partition that are sent together, with their futures; on the producer's loop. The batch is filled
+ * Records of one partition that are sent together, with their callbacks; on the producer's loop. The batch is filled
  * first, then it is encoded, once; between attempts only the producer id, epoch and sequence in its header may change.
  */
 final class ProducerBatch {
@@ -198,7 +198,7 @@ final class ProducerBatch {
         return retryAtMs;
     }
 
-    /** Whether the futures have completed. */
+    /** Whether the records have their results. */
     boolean isDone() {
         return done;
     }
