@@ -10,7 +10,6 @@ import io.moldau.broker.replication.FetcherPorts;
 import io.moldau.broker.replication.LeaderFetchers;
 import io.moldau.broker.replication.SuspectReports;
 import io.moldau.config.BrokerConfig;
-import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.runtime.Loop;
@@ -59,13 +58,7 @@ record ReplicationGraph(
     /** The inter-broker address of a broker, or null while it is not registered. Any thread. */
     @Nullable
     HostPort address(int broker) {
-        BrokerRegistration registration = metadata.image().brokers().get(broker);
-        return registration == null
-                ? null
-                : registration
-                        .endpoint(config.network().interBrokerListener())
-                        .map(Endpoint::address)
-                        .orElse(null);
+        return metadata.image().address(broker, config.network().interBrokerListener());
     }
 
     private @Nullable String rack(int broker) {

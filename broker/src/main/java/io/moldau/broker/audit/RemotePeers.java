@@ -7,38 +7,33 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ReadReplicaRequest;
 import io.moldau.protocol.message.ReadReplicaResponse;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.Backoff;
-import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Peers} over the inter-broker listener, with connections of their own. Owned by the dialer's loop. */
 final class RemotePeers implements Peers {
     private static final int TIMEOUT_MS = 30_000;
-    private static final int FIRST_BACKOFF_MS = 50;
     private static final int MAX_BACKOFF_MS = 1_000;
-    private static final int MAX_IDLE_MS = 60_000;
 
     private final AuditPorts ports;
-    private final Dialer dialer;
-    private final Map<Integer, BrokerClient> clients = new HashMap<>();
+    private final BrokerClients clients;
 
     RemotePeers(AuditPorts ports, Loop loop) {
         this.ports = ports;
-        this.dialer = new Dialer(
+        Dialer dialer = new Dialer(
                 ports.dialer().transport(),
                 ports.dialer().clock(),
                 loop,
                 ports.dialer().options());
+        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, ports.random());
     }
 
     /** Each replica begins with the one after it: so the comparisons connect all replicas, and load them evenly. */
@@ -71,7 +66,7 @@ final class RemotePeers implements Peers {
             return CompletableFuture.failedFuture(new ReadFailure(ErrorCode.BROKER_NOT_AVAILABLE, "it is not live"));
         }
         var answered = new CompletableFuture<ReadReplicaResponse>();
-        client(broker, address).send(Call.of(request, ReadReplicaResponse.class, TIMEOUT_MS, new RpcCallback<>() {
+        clients.of(broker, address).send(Call.of(request, ReadReplicaResponse.class, TIMEOUT_MS, new RpcCallback<>() {
             @Override
             public void onResponse(ReadReplicaResponse response, int version) {
                 answered.complete(response);
@@ -88,19 +83,5 @@ final class RemotePeers implements Peers {
             }
         }));
         return answered;
-    }
-
-    private BrokerClient client(int broker, HostPort address) {
-        BrokerClient old = clients.get(broker);
-        if (old != null && old.address().equals(address)) {
-            return old;
-        }
-        var client = new BrokerClient(
-                address, dialer, new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS, ports.random()), MAX_IDLE_MS);
-        clients.put(broker, client);
-        if (old != null) {
-            old.close();
-        }
-        return client;
     }
 }

@@ -1,9 +1,7 @@
 package io.moldau.broker.control;
 
 import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
-import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.ConnectionRefusedException;
@@ -78,10 +76,7 @@ public final class ControllerChannel {
     /** Notices a change of controller. Called with each new image. */
     public void onImage(MetadataImage image) {
         dialer.loop().assertOnLoop();
-        BrokerRegistration controller = image.brokers().get(image.controllerId());
-        HostPort latest = controller == null
-                ? null
-                : controller.endpoint(listener).map(Endpoint::address).orElse(null);
+        HostPort latest = image.address(image.controllerId(), listener);
         if (closed || (image.controllerId() == controllerId && Objects.equals(latest, address))) {
             return;
         }

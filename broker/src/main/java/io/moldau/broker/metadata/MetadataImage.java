@@ -1,6 +1,7 @@
 package io.moldau.broker.metadata;
 
 import io.moldau.config.Endpoint;
+import io.moldau.config.HostPort;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ErrorCode;
@@ -83,6 +84,14 @@ public record MetadataImage(
         topics.values()
                 .forEach(topic -> topic.partitions().values().forEach(partition -> ids.addAll(partition.replicas())));
         return ids;
+    }
+
+    /** The address of a broker on a listener; null if the broker is not live or lacks the listener. */
+    public @Nullable HostPort address(int broker, String listener) {
+        BrokerRegistration live = brokers.get(broker);
+        return live == null
+                ? null
+                : live.endpoint(listener).map(Endpoint::address).orElse(null);
     }
 
     /** Whether the controller lists this broker as live. */

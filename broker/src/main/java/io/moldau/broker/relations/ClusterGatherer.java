@@ -9,17 +9,14 @@ import io.moldau.protocol.message.FetchRelationsResponse;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.Backoff;
-import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,8 +26,7 @@ import java.util.random.RandomGenerator;
 
 /** Gathers relations from this broker and, on the inter-broker listener, from the others. On the controller loop. */
 public final class ClusterGatherer implements Gatherer {
-    private static final int MAX_IDLE_MS = 60_000;
-    private static final int BACKOFF_MS = 100;
+    private static final int MAX_BACKOFF_MS = 100;
 
     private final Catalog catalog;
     private final LocalFragments local;
@@ -38,8 +34,7 @@ public final class ClusterGatherer implements Gatherer {
     private final Dialer dialer;
     private final String listener;
     private final Background background;
-    private final Backoff backoff;
-    private final Map<Integer, BrokerClient> clients = new HashMap<>();
+    private final BrokerClients clients;
 
     /** The image from which {@link #brokers} was computed. */
     private MetadataImage image = MetadataImage.EMPTY;
@@ -62,7 +57,7 @@ public final class ClusterGatherer implements Gatherer {
         this.dialer = dialer;
         this.listener = listener;
         this.background = background;
-        this.backoff = new Backoff(BACKOFF_MS, BACKOFF_MS, random);
+        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
         brokers.add(local.brokerId());
     }
 
@@ -111,15 +106,6 @@ public final class ClusterGatherer implements Gatherer {
         return wanted;
     }
 
-    private BrokerClient client(int broker, HostPort address) {
-        BrokerClient known = clients.get(broker);
-        if (known != null && !known.address().equals(address)) {
-            clients.remove(broker);
-            known.close();
-        }
-        return clients.computeIfAbsent(broker, id -> new BrokerClient(address, dialer, backoff, MAX_IDLE_MS));
-    }
-
     /** The request to one broker. Its response or its timeout ends it, whichever comes first. */
     private final class Fetch implements RpcCallback<FetchRelationsResponse> {
         private final int broker;
@@ -140,16 +126,13 @@ public final class ClusterGatherer implements Gatherer {
                 local.capture(request, this::end);
                 return;
             }
-            Optional.ofNullable(image.brokers().get(broker))
-                    .flatMap(live -> live.endpoint(listener))
-                    .ifPresentOrElse(
-                            endpoint -> client(broker, endpoint.address())
-                                    .send(Call.of(
-                                            request,
-                                            FetchRelationsResponse.class,
-                                            dialer.options().requestTimeoutMs(),
-                                            this)),
-                            () -> fail("it is not live"));
+            HostPort address = image.address(broker, listener);
+            if (address == null) {
+                fail("it is not live");
+                return;
+            }
+            int requestTimeoutMs = dialer.options().requestTimeoutMs();
+            clients.of(broker, address).send(Call.of(request, FetchRelationsResponse.class, requestTimeoutMs, this));
         }
 
         @Override

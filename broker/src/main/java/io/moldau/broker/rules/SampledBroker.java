@@ -1,20 +1,17 @@
 package io.moldau.broker.rules;
 
-import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.FetchChangesRequest;
 import io.moldau.protocol.message.FetchChangesRequest.SampledRelation;
 import io.moldau.protocol.message.FetchChangesResponse;
-import io.moldau.protocol.transport.client.Backoff;
-import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The controller's requests for the changes of one broker, one at a time. Owned by the controller loop. */
@@ -28,14 +25,14 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
     record Contribution(
             List<FetchChangesResponse> responses, @Nullable String absence) {}
 
-    private static final int BACKOFF_MS = 100;
+    private static final int MAX_BACKOFF_MS = 100;
     private static final String LATE = "it has not answered in time";
 
     private final int id;
     private final RuleContext context;
     private final LocalChanges local;
     private final List<FetchChangesResponse> responses = new ArrayList<>();
-    private @Nullable BrokerClient client;
+    private final BrokerClients clients;
     private long baseSampleId;
     private @Nullable FetchChangesRequest inFlight;
     private @Nullable String absence;
@@ -47,6 +44,7 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
         this.id = id;
         this.context = context;
         this.local = local;
+        this.clients = new BrokerClients(context.dialer(), MAX_BACKOFF_MS, context.random());
     }
 
     /**
@@ -56,14 +54,12 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
      *     broker that hangs does not delay every sample
      */
     void request(List<SampledRelation> relations, long maxBytes, Runnable done) {
-        Optional<Endpoint> endpoint = Optional.ofNullable(
-                        context.metadata().get().brokers().get(id))
-                .flatMap(live -> live.endpoint(context.listener()));
-        absence = endpoint.isEmpty() ? "it is not live" : LATE;
-        if (endpoint.isEmpty()) {
+        HostPort address = context.metadata().get().address(id, context.listener());
+        absence = address == null ? "it is not live" : LATE;
+        if (address == null) {
             close();
         }
-        if (endpoint.isEmpty() || inFlight != null) {
+        if (address == null || inFlight != null) {
             done.run();
             return;
         }
@@ -74,22 +70,13 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
         if (id == context.brokerId()) {
             local.fetch(request, response -> onResponse(response, 0));
         } else {
-            clientOf(endpoint.get().address())
+            clients.of(id, address)
                     .send(Call.of(
                             request,
                             FetchChangesResponse.class,
                             context.dialer().options().requestTimeoutMs(),
                             this));
         }
-    }
-
-    private BrokerClient clientOf(HostPort address) {
-        if (client == null || !client.address().equals(address)) {
-            close();
-            client = new BrokerClient(
-                    address, context.dialer(), new Backoff(BACKOFF_MS, BACKOFF_MS, context.random()), 0);
-        }
-        return client;
     }
 
     @Override
@@ -129,9 +116,6 @@ final class SampledBroker implements RpcCallback<FetchChangesResponse> {
 
     /** Closes the connection; the next request opens another. */
     void close() {
-        if (client != null) {
-            client.close();
-            client = null;
-        }
+        clients.closeAll();
     }
 }

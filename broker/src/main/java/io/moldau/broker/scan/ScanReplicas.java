@@ -2,7 +2,6 @@ package io.moldau.broker.scan;
 
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
-import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -14,19 +13,15 @@ import io.moldau.protocol.message.ScanStepRequest;
 import io.moldau.protocol.message.ScanStepResponse;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.transport.client.Backoff;
-import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.protocol.transport.client.RpcOptions;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,7 +45,7 @@ final class ScanReplicas {
     private final Loop loop;
     private final String topic;
     private final Lifetime lifetime = new Lifetime();
-    private final Map<HostPort, BrokerClient> clients = new LinkedHashMap<>();
+    private final BrokerClients clients;
 
     /** Brokers without the APIs of scans, such as Apache Kafka. */
     private final Set<Integer> unsupported = new HashSet<>();
@@ -60,6 +55,7 @@ final class ScanReplicas {
         this.loop = loop;
         this.context = context;
         this.topic = topic;
+        this.clients = new BrokerClients(withShortHandshakes(context.dialer()), RETRY_MS, context.random());
     }
 
     /**
@@ -129,32 +125,28 @@ final class ScanReplicas {
 
     private <R extends ApiMessage> void send(
             int broker, ApiMessage request, Class<R> type, Function<ApiException, R> failure, Consumer<R> done) {
-        Optional<Endpoint> endpoint = Optional.ofNullable(
-                        context.metadata().get().brokers().get(broker))
-                .flatMap(live -> live.endpoint(context.listener()));
-        if (endpoint.isEmpty()) {
+        HostPort address = context.metadata().get().address(broker, context.listener());
+        if (address == null) {
             done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, "its address is unknown")));
             return;
         }
-        clients.computeIfAbsent(endpoint.get().address(), this::newClient)
-                .send(Call.of(request, type, REQUEST_TIMEOUT_MS, new RpcCallback<>() {
-                    @Override
-                    public void onResponse(R response, int version) {
-                        done.accept(response);
-                    }
+        clients.of(broker, address).send(Call.of(request, type, REQUEST_TIMEOUT_MS, new RpcCallback<>() {
+            @Override
+            public void onResponse(R response, int version) {
+                done.accept(response);
+            }
 
-                    @Override
-                    public void onFailure(RpcFailure cause) {
-                        if (cause.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION) {
-                            unsupported.add(broker);
-                        }
-                        done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, cause.toString())));
-                    }
-                }));
+            @Override
+            public void onFailure(RpcFailure cause) {
+                if (cause.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION) {
+                    unsupported.add(broker);
+                }
+                done.accept(failure.apply(new ApiException(ErrorCode.NETWORK_EXCEPTION, cause.toString())));
+            }
+        }));
     }
 
-    private BrokerClient newClient(HostPort address) {
-        Dialer shared = context.dialer();
+    private static Dialer withShortHandshakes(Dialer shared) {
         RpcOptions usual = shared.options();
         // A broker that hangs in the handshake must fail its calls well before a partition counts as unavailable.
         RpcOptions options = new RpcOptions(
@@ -164,11 +156,7 @@ final class ScanReplicas {
                 usual.maxInFlight(),
                 usual.connection(),
                 usual.security());
-        return new BrokerClient(
-                address,
-                new Dialer(shared.transport(), shared.clock(), shared.loop(), options),
-                new Backoff(RETRY_MS, RETRY_MS, context.random()),
-                0);
+        return new Dialer(shared.transport(), shared.clock(), shared.loop(), options);
     }
 
     /** Runs a task after {@link #RETRY_MS}, unless the scan has ended by then. */
@@ -178,6 +166,6 @@ final class ScanReplicas {
 
     void close() {
         lifetime.end();
-        clients.values().forEach(BrokerClient::close);
+        clients.closeAll();
     }
 }

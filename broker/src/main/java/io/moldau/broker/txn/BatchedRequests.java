@@ -3,8 +3,8 @@ package io.moldau.broker.txn;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.BrokerClient;
+import io.moldau.protocol.transport.client.BrokerClients;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
@@ -24,9 +24,7 @@ import java.util.random.RandomGenerator;
  */
 final class BatchedRequests<P, R> {
 
-    private static final int FIRST_BACKOFF_MS = 50;
     private static final int MAX_BACKOFF_MS = 1_000;
-    private static final int MAX_IDLE_MS = 60_000;
 
     /** Bounds a request where thousands of transactions end at once: a transactional id may have 32 KB. */
     private static final int MAX_PARTS = 1_000;
@@ -50,15 +48,13 @@ final class BatchedRequests<P, R> {
 
     private final Api<P, R> api;
     private final String listener;
-    private final Dialer dialer;
-    private final RandomGenerator random;
+    private final BrokerClients clients;
     private final Map<Integer, Queue> byBroker = new HashMap<>();
 
     BatchedRequests(Api<P, R> api, String listener, Dialer dialer, RandomGenerator random) {
         this.api = api;
         this.listener = listener;
-        this.dialer = dialer;
-        this.random = random;
+        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
     }
 
     /** Sends a part; false if the broker has no inter-broker listener. */
@@ -72,17 +68,9 @@ final class BatchedRequests<P, R> {
     }
 
     private Queue queue(int broker, HostPort address) {
-        Queue known = byBroker.get(broker);
-        if (known != null && known.client.address().equals(address)) {
-            return known;
-        }
-        Queue queue = new Queue(
-                new BrokerClient(address, dialer, new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS, random), MAX_IDLE_MS));
-        byBroker.put(broker, queue);
-        if (known != null) {
-            known.client.close();
-        }
-        return queue;
+        BrokerClient client = clients.of(broker, address);
+        return byBroker.compute(
+                broker, (id, known) -> known != null && known.client == client ? known : new Queue(client));
     }
 
     /** The parts for one broker. */
