@@ -220,7 +220,7 @@ public final class SocketServer {
         return metrics;
     }
 
-    /** The unauthenticated connections of all listeners and loops share a quarter of the heap evenly, and the unread responses an eighth. */
+    /** Listeners and loops share the heap: a quarter for unauthenticated clients, an eighth for unread responses. */
     private List<Authenticator.Listener> byLoop(String listener, ListenerSecurity security, ConnectionOptions options) {
         long shareBytes = heapBytes / 4 / metrics.size();
         int maxFrameBytes = security.limits().maxFrameBytes();

@@ -50,7 +50,7 @@ public final class Tuple implements Comparable<Tuple> {
         return new Tuple(projected);
     }
 
-    /** Estimates the heap that a held row takes, as if it shared no text. Rules build no arrays, so those are shared. */
+    /** Estimates the heap of a held row, as if it shared no text. It does share its arrays: rules build none. */
     long heapBytes() {
         long bytes = ROW_BYTES;
         for (Object value : values) {
