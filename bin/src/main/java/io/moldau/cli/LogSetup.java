@@ -65,6 +65,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
+    /** Ends logging after a fatal error, and prints the reason if the terminal does not show the log. */
+    public static void closeAfter(String reason) {
+        close();
+        if (audience == Audience.DEV) {
+            System.err.println("moldau: " + reason + "; the log files are in " + directory);
+        }
+    }
+
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         if (System.getProperty("logback.configurationFile") != null) {

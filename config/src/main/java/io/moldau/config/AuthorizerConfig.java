@@ -37,8 +37,8 @@ public record AuthorizerConfig(boolean enabled, Set<String> superUsers, boolean 
             return new AuthorizerConfig(false, Set.of(), false);
         }
         if (!CLASSES.contains(name)) {
-            validation.problem(CLASS + "=" + name + ": Moldau loads no plug-ins; " + CLASSES.get(0)
-                    + " enforces the ACLs in ZooKeeper");
+            validation.problem(
+                    CLASS + "=" + name + ": Moldau loads no plug-ins; " + CLASSES.get(0) + " enforces the stored ACLs");
         }
         String url = settings.findString("authorizer.zookeeper.url");
         if (url != null && !url.equals(settings.findString("zookeeper.connect"))) {

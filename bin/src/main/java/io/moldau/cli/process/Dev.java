@@ -111,6 +111,9 @@ public final class Dev implements Callable<Integer> {
                     + " belongs to a cluster with ZooKeeper: leave out --quorum, or choose another --data");
         } else if (!quorum && Files.exists(Path.of(data, "logs", QuorumLog.NAME))) {
             throw new Failure("the data in " + data + " belongs to a cluster without ZooKeeper: add --quorum");
+        } else if (quorum && brokers == 1 && Files.exists(Path.of(data, "logs-1", QuorumLog.NAME))) {
+            // One voter of several would wait for a majority.
+            throw new Failure("the data in " + data + " belongs to a quorum of several brokers: add --brokers");
         }
     }
 

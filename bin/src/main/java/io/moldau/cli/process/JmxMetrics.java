@@ -96,8 +96,8 @@ final class JmxMetrics implements AutoCloseable {
         return Integer.getInteger("com.sun.management.jmxremote.port", -1);
     }
 
-    /** Exposes the metrics until {@link #close}. */
-    static JmxMetrics start(int brokerId, BrokerMetrics metrics) {
+    /** Exposes the metrics until {@link #close}. Of brokers that start together, only one may be the first. */
+    static synchronized JmxMetrics start(int brokerId, BrokerMetrics metrics) {
         JmxMetrics started = new JmxMetrics(brokerId, metrics);
         started.reporter.start();
         started.registry.addListener(started.gauges);

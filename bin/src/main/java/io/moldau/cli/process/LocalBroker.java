@@ -60,14 +60,14 @@ final class LocalBroker implements RunningBroker {
      */
     private static final FaultHandler END_PROCESS = (where, cause) -> {
         LOG.error("defect on {}: ending the process", where, cause);
-        LogSetup.close();
+        LogSetup.closeAfter("defect on " + where + ": " + cause);
         Runtime.getRuntime().halt(1);
     };
 
     /** When the process ends its port closes, and other brokers notice that at once and take over. */
     private static void exit(String reason) {
         LOG.error("{}: ending the process", reason);
-        LogSetup.close();
+        LogSetup.closeAfter(reason);
         Runtime.getRuntime().halt(1);
     }
 

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessCommandsTest {
 
@@ -215,5 +217,19 @@ class ProcessCommandsTest {
                 .isEqualTo(1);
         assertThat(started).isEmpty();
         assertThat(console.err()).contains("add --secure");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "logs-zookeeper/data, --quorum, leave out --quorum",
+        "logs/quorum.log, --brokers=3, add --quorum",
+        "logs-1/quorum.log, --quorum, add --brokers"
+    })
+    void devRefusesTheDataOfAnotherKindOfCluster(String path, String option, String advice) throws IOException {
+        Files.createDirectories(directory.resolve(path));
+
+        assertThat(console.run(c -> new Dev(c, launcher), "--data", directory.toString(), option))
+                .isEqualTo(1);
+        assertThat(console.err()).contains(advice);
     }
 }

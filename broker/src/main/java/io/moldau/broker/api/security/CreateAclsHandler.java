@@ -75,7 +75,7 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequest> {
         } else if (pattern.type() == ResourceType.CLUSTER && !pattern.name().equals(ResourcePattern.CLUSTER_NAME)) {
             return Optional.of("ACLs call the cluster " + ResourcePattern.CLUSTER_NAME);
         } else if (!AclNode.isStorable(pattern)) {
-            return Optional.of("a resource name must be a valid name in ZooKeeper: not empty, '.' or '..',"
+            return Optional.of("a resource name must be valid in the metadata store: not empty, '.' or '..',"
                     + " and without slashes, control characters or emoji");
         }
         return acl.entry().problem();

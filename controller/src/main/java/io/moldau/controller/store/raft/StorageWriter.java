@@ -65,7 +65,9 @@ public final class StorageWriter {
     private <T> void call(Callable<T> work, Consumer<T> done) {
         calls.add(() -> context.background().run(work, context.loop(), (result, error) -> {
             if (result == null) {
-                context.exit().accept("the log of the quorum cannot be used: " + error);
+                context.exit()
+                        .accept("the log of the quorum cannot be used: "
+                                + (error instanceof IOException ? error.getMessage() : error));
                 return;
             }
             calls.remove();
