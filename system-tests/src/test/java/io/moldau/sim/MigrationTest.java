@@ -10,11 +10,13 @@ import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.MigrationNode.Phase;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.sim.store.Reachability;
 import io.moldau.sim.store.SimZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -86,6 +88,22 @@ class MigrationTest {
 
         cluster.awaitWorking(remaining);
         cluster.migrate(2, QUORUM);
+    }
+
+    @Test
+    void aControllerThatMissesTheSwitchResignsWithoutReachingTheTarget() {
+        int former = controllers().get(0);
+        cluster.store(QUORUM).cut("b" + former, Reachability.CUT);
+        cluster.store(ZOOKEEPER).cut("b" + former, Reachability.CUT);
+        cluster.store(ZOOKEEPER).breakConnection("b" + former);
+        cluster.broker(former % 3 + 1).advance(QUORUM);
+        cluster.runUntil("the switch", () -> cluster.phase(QUORUM).isUsable());
+
+        cluster.store(ZOOKEEPER).cut("b" + former, Reachability.OPEN);
+        cluster.awaitWorking(QUORUM);
+        cluster.runFor(1_000);
+
+        assertThat(controllers()).hasSize(1).doesNotContain(former);
     }
 
     @Test
@@ -193,6 +211,19 @@ class MigrationTest {
 
     private static StoreKind anyStore(RandomGenerator chance) {
         return chance.nextBoolean() ? ZOOKEEPER : QUORUM;
+    }
+
+    /** The brokers that take themselves for the controller. */
+    private List<Integer> controllers() {
+        Map<Integer, Boolean> active = new TreeMap<>();
+        for (int id : MigratingCluster.IDS) {
+            MigratingBroker broker = cluster.broker(id);
+            broker.loop.execute(() -> active.put(id, broker.controller.image().isPresent()));
+        }
+        cluster.runUntil("all answers", () -> active.size() == MigratingCluster.IDS.size());
+        return MigratingCluster.IDS.stream()
+                .filter(id -> active.getOrDefault(id, false))
+                .toList();
     }
 
     private void assertRefused(String reason) {

@@ -84,6 +84,11 @@ public final class MigratingStore implements MetadataStore {
 
     private void onChange() {
         stores.forEach(this::maybeSwitchTo);
+        StoreState state = current == null ? null : current.state();
+        if (state != null && !state.phase().isAuthoritative()) {
+            // The others elect a controller in the other store, whether or not this broker reaches it.
+            endSession();
+        }
         boolean usable = usableState() != null;
         if (usable && session.hasEnded()) {
             session = new Lifetime();
