@@ -32,6 +32,7 @@ import io.moldau.protocol.transport.client.RpcOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,11 @@ final class QuorumGraph {
     /** The quorum's store; with ZooKeeper as well, whichever of the two has the state of the cluster. */
     MetadataStore store() {
         return store;
+    }
+
+    /** The cluster to which the log directories belong; empty while they are new. */
+    Optional<String> clusterId() {
+        return Optional.ofNullable(clusterId);
     }
 
     QuorumCalls calls() {

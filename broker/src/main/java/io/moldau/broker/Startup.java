@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.membership.BrokerIds;
@@ -58,7 +59,16 @@ final class Startup {
                 clusterId().thenCompose(this::identify).thenCompose(Broker::open);
         // A broker that has started keeps trying instead.
         membership.listenToDenials(reason -> started.completeExceptionally(new StartupException(reason)));
+        // A quorum in which this broker had founded another cluster would refuse the migration.
+        quorum.flatMap(QuorumGraph::clusterId)
+                .ifPresent(id -> membership.listenToEmptyStore(() -> started.completeExceptionally(emptyQuorum(id))));
         return started;
+    }
+
+    private static StartupException emptyQuorum(String clusterId) {
+        return new StartupException("the log directories belong to cluster " + clusterId + ", but the quorum is empty."
+                + " If that cluster uses ZooKeeper, set zookeeper.connect beside quorum.voters and run moldau migrate."
+                + " Otherwise quorum.voters is wrong, or the voters have lost their files " + QuorumLog.NAME);
     }
 
     private CompletableFuture<String> clusterId() {

@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigChangeNode;
 import io.moldau.controller.store.ConfigNode;
@@ -11,11 +12,13 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +44,18 @@ class RestartStoriesTest {
                         StoreOp.create(StorePaths.config(entity), ConfigNode.encode(settings)),
                         ConfigChangeNode.notification(entity)),
                 tree.newSession());
+    }
+
+    /** As when an operator replaces zookeeper.connect by quorum.voters: a migration must still find the quorum empty. */
+    @Test
+    void aBrokerWithDataFoundsNoOtherClusterInAnEmptyQuorum() throws IOException {
+        World world = new World(1);
+        world.addBrokers(1, SimQuorum.settings(1));
+        new MetaProperties(1, "former", null).write(world.broker(1).disk());
+
+        world.runUntil(() -> !world.broker(1).isRunning(), 10_000, "the broker refuses to start");
+
+        assertThat(world.zooKeeper().tree().paths()).contains(StorePaths.TOPICS).doesNotContain(StorePaths.CLUSTER_ID);
     }
 
     private static long startOffset(World world) {

@@ -49,6 +49,7 @@ public final class BrokerLifecycle {
 
     private Consumer<String> onDenied = reason -> {};
     private @Nullable Consumer<String> onWrongStore;
+    private @Nullable Runnable onEmptyStore;
     private @Nullable Member member;
 
     /** Counts the beginnings and ends of sessions: a step of an earlier session is not continued. */
@@ -79,6 +80,11 @@ public final class BrokerLifecycle {
      */
     public void listenToMigrations(Consumer<String> listener) {
         onWrongStore = listener;
+    }
+
+    /** Reports a store without a cluster instead of founding one there. The broker must then stop. On the loop. */
+    public void listenToEmptyStore(Runnable listener) {
+        onEmptyStore = listener;
     }
 
     /**
@@ -193,13 +199,15 @@ public final class BrokerLifecycle {
     }
 
     private void findClusterId(int current, Consumer<Outcome<String>> known) {
-        ClusterIds.getOrCreate(
-                store,
-                random,
-                id -> afterStep(current, id, () -> findClusterId(current, known), () -> {
-                    onClusterId = null;
-                    known.accept(id);
-                }));
+        Consumer<Outcome<String>> found = id -> afterStep(current, id, () -> findClusterId(current, known), () -> {
+            onClusterId = null;
+            known.accept(id);
+        });
+        if (onEmptyStore == null) {
+            ClusterIds.getOrCreate(store, random, found);
+        } else {
+            ClusterIds.get(store, onEmptyStore, found);
+        }
     }
 
     private void startFeed(Feed feed, int current) {

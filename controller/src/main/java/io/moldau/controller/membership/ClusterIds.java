@@ -19,9 +19,14 @@ public final class ClusterIds {
 
     /** Reads the cluster's id; when there is none, creates one, or reads the one that another broker created first. */
     public static void getOrCreate(MetadataStore store, RandomGenerator random, Consumer<Outcome<String>> done) {
+        get(store, () -> create(store, random, done), done);
+    }
+
+    /** Reads the cluster's id; when there is none, runs {@code onNone} in place of {@code done}. */
+    static void get(MetadataStore store, Runnable onNone, Consumer<Outcome<String>> done) {
         store.read(StorePaths.CLUSTER_ID, outcome -> {
             if (outcome.isDone() && outcome.value().isEmpty()) {
-                create(store, random, done);
+                onNone.run();
             } else {
                 done.accept(outcome.map(Optional::orElseThrow).map(node -> ClusterIdNode.decode(node.data())));
             }
