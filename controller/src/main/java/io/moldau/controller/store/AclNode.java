@@ -59,11 +59,7 @@ public final class AclNode {
     public static boolean isStorable(ResourcePattern pattern) {
         return pattern.type() != ResourceType.ANY
                 && pattern.patternType().isSpecific()
-                && !List.of("", ".", "..").contains(pattern.name())
-                && pattern.name()
-                        .chars()
-                        .noneMatch(c ->
-                                c == '/' || Character.isISOControl(c) || (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0);
+                && StorePaths.isValidName(pattern.name());
     }
 
     /** The data of a node with these entries. */

@@ -56,6 +56,14 @@ public final class StorePaths {
 
     private StorePaths() {}
 
+    /** Whether ZooKeeper accepts this as one part of a path. */
+    public static boolean isValidName(String name) {
+        return !List.of("", ".", "..").contains(name)
+                && name.chars()
+                        .noneMatch(c ->
+                                c == '/' || Character.isISOControl(c) || (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0);
+    }
+
     public static String broker(int id) {
         return BROKER_IDS + "/" + id;
     }

@@ -4,6 +4,7 @@ import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.wire.WireWriter;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of the store, with ZooKeeper's rules for versions, sequence numbers and ephemeral nodes. Deterministic. */
+/** The nodes of the store, with ZooKeeper's rules for names, versions, sequence numbers and ephemeral nodes. Deterministic. */
 final class Tree {
     private static final String ROOT = "/";
     private static final int NO_VERSION = -1;
@@ -210,7 +211,7 @@ final class Tree {
                 return refused(StoreError.NODE_EXISTS, op);
             } else if (parent.stored().ephemeralOwner() != 0
                     || !path.startsWith("/")
-                    || path.endsWith("/")
+                    || !StorePaths.isValidName(nameOf(path))
                     || path.contains("//")) {
                 return refused(StoreError.FAILED, op);
             }
