@@ -13,6 +13,7 @@ import io.moldau.controller.store.raft.microraft.EngineBytes;
 import io.moldau.sim.QuietLog;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,10 +32,35 @@ class QuorumStoriesTest {
     /** Several elections long. */
     private static final long LONG_MS = 8_000;
 
+    /** Longer than a heartbeat period, and shorter than any election timeout. */
+    private static final long WITHIN_AN_ELECTION_MS = 700;
+
     private final Script script = new Script();
 
     @SuppressWarnings("NullAway.Init") // each story begins with start
     private QuorumWorld world;
+
+    @Test
+    void aVoterGivesItsCandidateAnElectionTimeout() {
+        startWithUndecidedElection();
+        IntSupplier preVotes = () -> script.sent(2, 1, PreVoteRequest.class).size();
+        int beforeTheVote = preVotes.getAsInt();
+
+        world.runFor(WITHIN_AN_ELECTION_MS);
+
+        assertThat(preVotes.getAsInt()).isEqualTo(beforeTheVote);
+        elect(2, ALL, ALL);
+    }
+
+    @Test
+    void aCandidateThatReachesNoMajorityKeepsItsTerm() {
+        startWithUndecidedElection();
+        int term = member(1).term();
+
+        assertLoses(1, Set.of(2));
+
+        assertThat(member(1).term()).isEqualTo(term);
+    }
 
     @Test
     void figure8AnEntryOfAnEarlierTermOnAMajorityMayStillBeReplaced() {
@@ -117,7 +143,7 @@ class QuorumStoriesTest {
     void aSnapshotReplacesAnUncommittedMembershipChange(int entriesBefore) {
         startWithLeader(3);
         script.pass(request -> false);
-        call(1, engine -> IntStream.range(0, entriesBefore).forEach(i -> engine.propose(new byte[1])));
+        call(1, engine -> IntStream.range(0, entriesBefore).forEach(i -> engine.propose(new byte[1], () -> {})));
         removeUncommitted(3);
 
         elect(2, ALL, Set.of(3));
@@ -248,6 +274,14 @@ class QuorumStoriesTest {
                 "all have the first entry",
                 () -> world.nodes().stream().allMatch(node -> log(node.id()).index() == 1));
         awaitCommitted(1);
+    }
+
+    /** Node 1 of five stands for election, and has just got the vote of node 2 alone. */
+    private void startWithUndecidedElection() {
+        start(5, SNAPSHOT_ENTRIES);
+        script.pass(
+                request -> request.from() == 1 && (request.to() == 2 || request.message() instanceof PreVoteRequest));
+        world.await("2 votes", () -> !script.sent(2, 1, VoteResponse.class).isEmpty());
     }
 
     private void startWithClients(int voters) {

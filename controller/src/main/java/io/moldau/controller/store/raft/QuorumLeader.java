@@ -30,8 +30,8 @@ final class QuorumLeader {
     private final BiConsumer<HostPort, QuorumMessage> send;
     /** By session id. */
     private final Map<Long, Long> silentMs = new HashMap<>();
-    /** The sessions whose end was proposed since the last tick. */
-    private final Set<Long> ending = new HashSet<>();
+    /** The commands that the engine works on; commits without their transactions. */
+    private final Set<Command> proposed = new HashSet<>();
     /** The index of each observer's state. */
     private final Map<Member, Long> observed = new HashMap<>();
     /** The observers that wait for the next command. */
@@ -85,8 +85,14 @@ final class QuorumLeader {
                         .isEmpty();
     }
 
+    /** Drops repetitions: each would cost an fsync, so that a slow disk would cause ever more of them. */
     private void propose(Command command) {
-        consensus.propose(StoreState.entry(command, context.clock().wallMs()));
+        Command key = command instanceof Command.Commit commit
+                ? new Command.Commit(commit.sessionId(), commit.sequence(), List.of())
+                : command;
+        if (proposed.add(key)) {
+            consensus.propose(StoreState.entry(command, context.clock().wallMs()), () -> proposed.remove(key));
+        }
     }
 
     private void onHeartbeat(Member from, QuorumMessage.Heartbeat heartbeat) {
@@ -99,7 +105,7 @@ final class QuorumLeader {
     }
 
     void tick() {
-        ending.clear();
+
         silentMs.keySet().removeIf(id -> state.session(id) == null);
         state.sessions().forEach(session -> silentMs.merge(session.id(), (long) context.tickMs(), Long::sum));
         endSessions(
@@ -119,7 +125,7 @@ final class QuorumLeader {
 
     private void endSessions(String reason, Predicate<StoreState.Session> isOver) {
         for (StoreState.Session session : state.sessions()) {
-            if (isOver.test(session) && ending.add(session.id())) {
+            if (isOver.test(session) && !proposed.contains(new Command.Close(session.id()))) {
                 LOG.info(
                         "ends session {} of broker {}: {}",
                         session.id(),

@@ -151,7 +151,7 @@ final class SessionRequests {
         return new InFlight(message, calls);
     }
 
-    /** Renews the lease. Repeats a commit on every second tick only, because each copy becomes an entry. */
+    /** Renews the lease. Repeats a commit on every second tick only, because it may be large. */
     void tick() {
         silentTicks++;
         if (heartbeat == null) {

@@ -36,8 +36,6 @@ public final class MicroRaftConsensus implements Consensus {
 
     private static final Logger LOG = LoggerFactory.getLogger(MicroRaftConsensus.class);
     private static final long HEARTBEAT_MS = 500;
-    /** Each member draws a timeout between this and twice this; MicroRaft's own jitter is too small for slow disks. */
-    private static final long ELECTION_TIMEOUT_MS = 750;
 
     private static final int ENTRIES_PER_REQUEST = 16;
     private static final int MAX_UNCOMMITTED_ENTRIES = 256;
@@ -61,6 +59,7 @@ public final class MicroRaftConsensus implements Consensus {
     private final MessageCheck messages;
     private final Shortcuts shortcuts;
     private final Elections elections;
+    private final ElectionTimer electionTimer;
     private final List<Runnable> reads = new ArrayList<>();
     private boolean reading;
     private Reported reported = new Reported(false, 0, 0);
@@ -71,7 +70,7 @@ public final class MicroRaftConsensus implements Consensus {
         this.self = setup.self();
         this.listener = setup.listener();
         BufferedStore store = new BufferedStore(setup.stored());
-        this.tasks = new TaskRunner(context.loop(), context.clock(), store, setup.storage(), this::afterTask);
+        this.tasks = new TaskRunner(context.loop(), store, setup.storage(), this::afterTask);
         this.clock = new EngineClock(context.clock());
         // MicroRaft assumes a heartbeat at time 0.
         clock.skip(LEADER_TIMEOUT_MS);
@@ -90,6 +89,7 @@ public final class MicroRaftConsensus implements Consensus {
         this.messages = new MessageCheck(node.state(), setup.machine());
         this.shortcuts = new Shortcuts(node, tasks, clock);
         this.elections = new Elections(node);
+        this.electionTimer = new ElectionTimer(node, tasks, context.clock(), context.random());
         node.start();
     }
 
@@ -97,8 +97,7 @@ public final class MicroRaftConsensus implements Consensus {
         return RaftConfig.newBuilder()
                 .setLeaderHeartbeatPeriodSecs(TimeUnit.MILLISECONDS.toSeconds(HEARTBEAT_MS * EngineClock.SPEED))
                 .setLeaderHeartbeatTimeoutSecs(TimeUnit.MILLISECONDS.toSeconds(LEADER_TIMEOUT_MS * EngineClock.SPEED))
-                .setLeaderElectionTimeoutMillis(
-                        (ELECTION_TIMEOUT_MS + context.random().nextLong(ELECTION_TIMEOUT_MS)) * EngineClock.SPEED)
+                .setLeaderElectionTimeoutMillis(ElectionTimer.drawTimeoutMs(context.random()) * EngineClock.SPEED)
                 .setAppendEntriesRequestBatchSize(ENTRIES_PER_REQUEST)
                 .setMaxPendingLogEntryCount(MAX_UNCOMMITTED_ENTRIES)
                 .setCommitCountToTakeSnapshot(context.snapshotEntries())
@@ -107,9 +106,11 @@ public final class MicroRaftConsensus implements Consensus {
     }
 
     @Override
-    public void propose(byte[] command) {
+    public void propose(byte[] command, Runnable done) {
         if (tasks.backlog() < MAX_BACKLOG) {
-            node.replicate(command);
+            node.replicate(command).whenComplete((result, error) -> done.run());
+        } else {
+            done.run();
         }
     }
 
@@ -199,6 +200,8 @@ public final class MicroRaftConsensus implements Consensus {
         messages.check(message);
         if (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader()) {
             return; // of a leader that has resigned: MicroRaft throws if it knows no other one
+        } else if (electionTimer.suppresses(message)) {
+            return;
         }
         elections.handle(message);
         tasks.execute(() -> {
@@ -241,7 +244,7 @@ public final class MicroRaftConsensus implements Consensus {
                 node.getCommittedMembers().getLogIndex());
         RaftEndpoint leader = node.getLeaderEndpoint();
         if (leader != null) {
-            tasks.onLeaderKnown();
+            electionTimer.onLeaderKnown();
         }
         if (reported.membersIndex() != before.membersIndex()
                 && leader != null
@@ -265,11 +268,12 @@ public final class MicroRaftConsensus implements Consensus {
     private final class Sender implements Transport {
         @Override
         public void send(RaftEndpoint to, RaftMessage message) {
-            if (to.equals(Model.ABSENT_VOTER)) {
+            if (to.equals(Model.ABSENT_VOTER) || electionTimer.suppresses(message)) {
                 return;
             }
             byte[] bytes = MessageCodec.encode(message);
             tasks.send(() -> listener.send(Model.member(to), bytes));
+            electionTimer.onSent(message);
             shortcuts.onSent(to, message);
         }
 

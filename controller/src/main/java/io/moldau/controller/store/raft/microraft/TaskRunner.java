@@ -4,7 +4,6 @@ import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.StorageWriter;
-import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
@@ -19,10 +18,9 @@ import java.util.concurrent.TimeUnit;
  * after the fsync.
  */
 final class TaskRunner implements RaftNodeExecutor {
-    private static final int MAX_ELECTION_BACKOFF = 4;
 
     private final Loop loop;
-    private final Clock clock;
+
     private final BufferedStore store;
     private final StorageWriter storage;
     private final Runnable afterTask;
@@ -30,13 +28,11 @@ final class TaskRunner implements RaftNodeExecutor {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Queue<Runnable> held = new ArrayDeque<>();
     private boolean busy;
-    /** How often this member has stood since it last knew a leader. */
-    private int elections;
 
     /** @param afterTask runs after each task, when its changes are durable */
-    TaskRunner(Loop loop, Clock clock, BufferedStore store, StorageWriter storage, Runnable afterTask) {
+    TaskRunner(Loop loop, BufferedStore store, StorageWriter storage, Runnable afterTask) {
         this.loop = loop;
-        this.clock = clock;
+
         this.store = store;
         this.storage = storage;
         this.afterTask = afterTask;
@@ -63,21 +59,10 @@ final class TaskRunner implements RaftNodeExecutor {
 
     @Override
     public void schedule(Runnable task, long delay, TimeUnit unit) {
-        long delayMs = unit.toMillis(delay) / EngineClock.SPEED;
-        if (task instanceof LeaderElectionTimeoutTask) {
-            // Each vote needs an fsync. With a fixed timeout, a candidate among slow disks would never be elected.
-            elections = Math.min(elections + 1, MAX_ELECTION_BACKOFF);
-            long backoffMs = delayMs * elections;
-            long sinceMs = clock.monotonicMs();
-            send(() -> after(backoffMs + clock.monotonicMs() - sinceMs, task));
-        } else {
-            after(delayMs, task);
+        // ElectionTimer takes the place of that task.
+        if (!(task instanceof LeaderElectionTimeoutTask)) {
+            after(unit.toMillis(delay) / EngineClock.SPEED, task);
         }
-    }
-
-    /** The next election has the shortest timeout again. */
-    void onLeaderKnown() {
-        elections = 0;
     }
 
     /** Runs a task after a delay in real time. */
