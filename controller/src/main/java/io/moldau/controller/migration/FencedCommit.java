@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * failed, so a read of the state follows the transaction at once: callbacks then keep the order of their requests.
  */
 final class FencedCommit {
-    private final StoreState state;
+    private final MigrationState state;
     private final Consumer<Outcome<List<OpResult>>> done;
     private final Runnable onFenced;
     private @Nullable Outcome<List<OpResult>> conflict;
     private @Nullable Outcome<Optional<StoredNode>> stateAfter;
 
     /** @param onFenced runs in place of {@code done} if the transaction has failed and the state may be the reason */
-    FencedCommit(StoreState state, Consumer<Outcome<List<OpResult>>> done, Runnable onFenced) {
+    FencedCommit(MigrationState state, Consumer<Outcome<List<OpResult>>> done, Runnable onFenced) {
         this.state = state;
         this.done = done;
         this.onFenced = onFenced;

@@ -40,7 +40,7 @@ public final class MigratingStore implements MetadataStore {
     private @Nullable WatchedStore current;
 
     /** The state in which {@link #current} was found. */
-    private @Nullable StoreState found;
+    private @Nullable MigrationState found;
 
     private Lifetime session = new Lifetime();
     private long sessionId;
@@ -84,7 +84,7 @@ public final class MigratingStore implements MetadataStore {
 
     private void onChange() {
         stores.forEach(this::maybeSwitchTo);
-        StoreState state = current == null ? null : current.state();
+        MigrationState state = current == null ? null : current.state();
         if (state != null && !state.phase().isAuthoritative()) {
             // The others elect a controller in the other store, whether or not this broker reaches it.
             endSession();
@@ -103,7 +103,7 @@ public final class MigratingStore implements MetadataStore {
 
     /** A broker that has missed a migration and the one back finds a later epoch in the same store. */
     private void maybeSwitchTo(WatchedStore candidate) {
-        StoreState state = candidate.state();
+        MigrationState state = candidate.state();
         if (state != null
                 && state.phase().isAuthoritative()
                 && (found == null || (state.hasClusterOf(found) && state.epoch() > found.epoch()))) {
@@ -129,8 +129,8 @@ public final class MigratingStore implements MetadataStore {
     }
 
     /** The state of the authoritative store; null while that store takes no requests. */
-    private @Nullable StoreState usableState() {
-        StoreState state = current != null && current.isReachable() ? current.state() : null;
+    private @Nullable MigrationState usableState() {
+        MigrationState state = current != null && current.isReachable() ? current.state() : null;
         return state != null && state.phase().isUsable() ? state : null;
     }
 
@@ -167,8 +167,8 @@ public final class MigratingStore implements MetadataStore {
         return watch == NO_WATCH ? NO_WATCH : session.bind(watch);
     }
 
-    private <T> void send(Consumer<Outcome<T>> done, BiConsumer<StoreState, Consumer<Outcome<T>>> request) {
-        StoreState state = usableState();
+    private <T> void send(Consumer<Outcome<T>> done, BiConsumer<MigrationState, Consumer<Outcome<T>>> request) {
+        MigrationState state = usableState();
         Lifetime sentIn = session;
         if (state == null || sentIn.hasEnded()) {
             loop.execute(() -> refuse(done));

@@ -31,12 +31,12 @@ final class Migration {
     private final WatchedStore target;
     private final Loop loop;
     private final CompletableFuture<Void> retired = new CompletableFuture<>();
-    private final StoreState targetState;
-    private StoreState sourceState;
+    private final MigrationState targetState;
+    private MigrationState sourceState;
 
     /** @throws ApiException if the target cannot take this cluster */
-    Migration(WatchedStore source, StoreState sourceState, WatchedStore target, Loop loop) {
-        StoreState state = target.state();
+    Migration(WatchedStore source, MigrationState sourceState, WatchedStore target, Loop loop) {
+        MigrationState state = target.state();
         if (!target.isReachable()) {
             throw refusal(
                     target.kind()
@@ -73,7 +73,7 @@ final class Migration {
     }
 
     /** The first pass does nearly all writes while the cluster still has its controller. */
-    private CompletableFuture<StoreState> copyAndRetire(TreeCopy copy) {
+    private CompletableFuture<MigrationState> copyAndRetire(TreeCopy copy) {
         return raiseEpochsAbove(MigrationOps.COPIER)
                 .thenCompose(raised -> copy.pass())
                 .thenCompose(copied -> readyBrokers())

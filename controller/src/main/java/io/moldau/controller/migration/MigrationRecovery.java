@@ -41,7 +41,7 @@ final class MigrationRecovery {
     private final Lifetime lifetime = new Lifetime();
     private Loop.Timer timer = () -> {};
     private boolean busy;
-    private @Nullable StoreState seen;
+    private @Nullable MigrationState seen;
     private long seenSinceMs;
 
     /** The sessions with both stores for which this broker has shown that it is ready. */
@@ -69,7 +69,7 @@ final class MigrationRecovery {
             return;
         }
         timer.cancel();
-        StoreState state = store.state();
+        MigrationState state = store.state();
         if (!Objects.equals(state, seen)) {
             seen = state;
             seenSinceMs = clock.monotonicMs();
@@ -94,8 +94,8 @@ final class MigrationRecovery {
         lifetime.end();
     }
 
-    private @Nullable CompletableFuture<?> nextStep(StoreState state) {
-        StoreState others = other.state();
+    private @Nullable CompletableFuture<?> nextStep(MigrationState state) {
+        MigrationState others = other.state();
         if (state.phase().isAuthoritative()) {
             return switch (state.phase()) {
                 case COPYING, FROZEN -> isCopier.getAsBoolean() ? null : maybeUndo(state);
@@ -120,7 +120,7 @@ final class MigrationRecovery {
      */
     private CompletableFuture<?> mark() {
         return store.read(StorePaths.CLUSTER_ID).thenCompose(id -> {
-            StoreState others = other.state();
+            MigrationState others = other.state();
             if (id.isPresent() && others == null) {
                 return create(Phase.ACTIVE, ClusterIdNode.decode(id.get().data()), List.of());
             } else if (id.isEmpty() && others != null && others.phase().isAuthoritative()) {
@@ -150,7 +150,7 @@ final class MigrationRecovery {
         return store.replace(StoreOp.createEphemeral(path, StoreOp.NO_DATA)).thenRun(() -> announced = sessions);
     }
 
-    private CompletableFuture<?> maybeUndo(StoreState state) {
+    private CompletableFuture<?> maybeUndo(MigrationState state) {
         return store.read(MigrationOps.COPIER).thenCompose(copier -> {
             if (copier.isPresent()
                     && copier.get().ephemeralOwner() != store.store().sessionId()) {
@@ -166,7 +166,7 @@ final class MigrationRecovery {
     }
 
     /** A controller would take the partitions away from a broker that has yet to register. */
-    private CompletableFuture<?> maybeAllowElections(StoreState state) {
+    private CompletableFuture<?> maybeAllowElections(MigrationState state) {
         return store.brokers()
                 .thenCompose(live -> live.containsAll(state.node().brokers())
                                 || clock.monotonicMs() - seenSinceMs > sessionTimeoutMs

@@ -52,7 +52,7 @@ public final class Migrator {
      * @throws ApiException with a retriable error while it does not reach the store
      */
     public Status status() {
-        StoreState state = state();
+        MigrationState state = state();
         return new Status(Objects.requireNonNull(current).kind(), state.phase());
     }
 
@@ -61,9 +61,9 @@ public final class Migrator {
         return current == quorum;
     }
 
-    private StoreState state() {
+    private MigrationState state() {
         loop.assertOnLoop();
-        StoreState state = current != null && current.isReachable() ? current.state() : null;
+        MigrationState state = current != null && current.isReachable() ? current.state() : null;
         if (state == null) {
             throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "the broker does not reach the metadata store");
         }
@@ -82,7 +82,7 @@ public final class Migrator {
             failure = null;
             throw explain(last);
         }
-        StoreState state = state();
+        MigrationState state = state();
         WatchedStore source = target == StoreKind.QUORUM ? zooKeeper : quorum;
         if (!running && source == current && state.phase() == Phase.ACTIVE) {
             Migration migration = new Migration(source, state, source == quorum ? zooKeeper : quorum, loop);

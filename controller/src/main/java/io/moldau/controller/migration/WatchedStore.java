@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of a broker's two stores, with its {@link StoreState} as last read. Lives on the store's loop. Futures complete
+ * One of a broker's two stores, with its {@link MigrationState} as last read. Lives on the store's loop. Futures complete
  * there, and fail with a {@link StoreException}.
  */
 final class WatchedStore {
@@ -37,7 +37,7 @@ final class WatchedStore {
     private final Loop loop;
     private final Runnable onChange;
     private Lifetime connection = new Lifetime();
-    private @Nullable StoreState state;
+    private @Nullable MigrationState state;
     private boolean reachable;
     private boolean watched;
 
@@ -59,7 +59,7 @@ final class WatchedStore {
 
     /** Null if the store has none, or has never answered. */
     @Nullable
-    StoreState state() {
+    MigrationState state() {
         return state;
     }
 
@@ -95,8 +95,8 @@ final class WatchedStore {
     }
 
     private void onState(Outcome<Optional<StoredNode>> read) {
-        Outcome<Optional<StoreState>> decoded =
-                read.map(found -> found.map(node -> new StoreState(MigrationNode.decode(node.data()), node.version())));
+        Outcome<Optional<MigrationState>> decoded = read.map(
+                found -> found.map(node -> new MigrationState(MigrationNode.decode(node.data()), node.version())));
         if (!decoded.isDone()) {
             LOG.warn("cannot read {} in {}, tries again: {}", StorePaths.MIGRATION, kind, decoded);
             loop.schedule(RETRY_MS, connection.bind(this::readState));
@@ -110,11 +110,11 @@ final class WatchedStore {
     }
 
     /** Replaces the state and commits {@code ops} with it, unless another broker has replaced it before. */
-    CompletableFuture<StoreState> change(StoreState from, MigrationNode to, List<StoreOp> ops) {
+    CompletableFuture<MigrationState> change(MigrationState from, MigrationNode to, List<StoreOp> ops) {
         return commit(StoreOp.set(StorePaths.MIGRATION, to.encode(), from.version()), ops)
                 .thenApply(committed -> {
                     LOG.info("migration: {} is {} in epoch {}", kind, to.phase(), to.epoch());
-                    return new StoreState(to, from.version() + 1);
+                    return new MigrationState(to, from.version() + 1);
                 });
     }
 

@@ -102,27 +102,29 @@ class QuorumTest {
     }
 
     @Test
-void theRepetitionsOfACommitDoNotBurdenASlowDisk() {
-scene.start(1, 2, 3);
-long before = scene.ask(1, QuorumAdmin::describe).commitIndex();
-scene.fsyncMs = 1_200;
+    void theRepetitionsOfACommitDoNotBurdenASlowDisk() {
+        scene.start(1, 2, 3);
+        long before = scene.ask(1, QuorumAdmin::describe).commitIndex();
+        scene.fsyncMs = 1_200;
 
-scene.commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
-scene.scheduler.advance(5_000);
+        scene.commit(1, StoreOp.create("/n", StoreOp.NO_DATA));
+        scene.scheduler.advance(5_000);
 
-assertThat(scene.ask(1, QuorumAdmin::describe).commitIndex()).isEqualTo(before + 1);
-}
+        assertThat(scene.ask(1, QuorumAdmin::describe).commitIndex()).isEqualTo(before + 1);
+    }
 
-@Test
-void aNodeThatCouldNotMoveToZooKeeperIsRefused() {
-scene.start(1, 2, 3);
+    @Test
+    void aNodeThatCouldNotMoveToZooKeeperIsRefused() {
+        scene.start(1, 2, 3);
 
-for (String path : List.of("/.", "/..", "/a\tb")) {
-assertThat(scene.commit(1, StoreOp.create(path, StoreOp.NO_DATA)).error()).as(path).contains(StoreError.FAILED);
-}
-}
+        for (String path : List.of("/.", "/..", "/a\tb")) {
+            assertThat(scene.commit(1, StoreOp.create(path, StoreOp.NO_DATA)).error())
+                    .as(path)
+                    .contains(StoreError.FAILED);
+        }
+    }
 
-@Test
+    @Test
     void aMajorityRestartsFromSnapshotsAndLogs() {
         scene.start(1, 2, 3);
         scene.commit(1, StoreOp.create("/n", StoreOp.NO_DATA));

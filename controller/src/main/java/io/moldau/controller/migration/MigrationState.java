@@ -6,7 +6,7 @@ import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 
 /** A store's {@link MigrationNode} with its version. Each write of a migration depends on that version. */
-record StoreState(MigrationNode node, int version) {
+record MigrationState(MigrationNode node, int version) {
     Phase phase() {
         return node.phase();
     }
@@ -15,7 +15,7 @@ record StoreState(MigrationNode node, int version) {
         return node.epoch();
     }
 
-    boolean hasClusterOf(StoreState other) {
+    boolean hasClusterOf(MigrationState other) {
         return node.clusterId().equals(other.node.clusterId());
     }
 
