@@ -46,7 +46,9 @@ class RestartStoriesTest {
                 tree.newSession());
     }
 
-    /** As when an operator replaces zookeeper.connect by quorum.voters: a migration must still find the quorum empty. */
+    /**
+     * As when an operator replaces zookeeper.connect by quorum.voters: a migration must still find the quorum empty.
+     */
     @Test
     void aBrokerWithDataFoundsNoOtherClusterInAnEmptyQuorum() throws IOException {
         World world = new World(1);

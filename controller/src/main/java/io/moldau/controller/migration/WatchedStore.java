@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of a broker's two stores, with its {@link MigrationState} as last read. Lives on the store's loop. Futures complete
- * there, and fail with a {@link StoreException}.
+ * One of a broker's two stores, with its {@link MigrationState} as last read. Lives on the store's loop. Futures
+ * complete there, and fail with a {@link StoreException}.
  */
 final class WatchedStore {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedStore.class);

@@ -61,7 +61,8 @@ public interface Consensus {
     }
 
     /**
-     * Appends a command, which is not empty, if this member leads. It may be lost: the proposer watches the state machine.
+     * Appends a command, which is not empty, if this member leads. It may be lost: the proposer watches the state
+     * machine.
      *
      * @param done runs when the engine has applied the command or given it up; possibly inside this call or the engine
      */

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of the store, with ZooKeeper's rules for names, versions, sequence numbers and ephemeral nodes. Deterministic. */
+/**
+ * The nodes of the store, with ZooKeeper's rules for names, versions, sequence numbers and ephemeral nodes.
+ * Deterministic.
+ */
 final class Tree {
     private static final String ROOT = "/";
     private static final int NO_VERSION = -1;

@@ -73,7 +73,9 @@ final class ElectionTimer {
         tasks.send(() -> tasks.after(timeoutMs + clock.monotonicMs() - flushedMs, () -> expire(votedIn)));
     }
 
-    /** A candidate needs another pre-vote, too: one that hears nobody would otherwise keep the others voting for ever. */
+    /**
+     * A candidate needs another pre-vote, too: one that hears nobody would otherwise keep the others voting for ever.
+     */
     private void expire(int votedIn) {
         if (!running || votedIn != term) {
             return;
