@@ -2,7 +2,6 @@ package io.moldau.cli;
 
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.QueryAdmin;
-import io.moldau.broker.api.ServedHandlers.Answer;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeRelationsResponse.DescribedColumn;
