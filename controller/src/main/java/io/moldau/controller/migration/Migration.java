@@ -27,6 +27,9 @@ final class Migration {
     /** The cluster has no controller while the source is frozen. */
     private static final long MAX_FROZEN_MS = 60_000;
 
+    /** The limit grows with the cluster, because the last pass reads every node. */
+    private static final long MAX_FROZEN_MS_PER_NODE = 2;
+
     private final WatchedStore source;
     private final WatchedStore target;
     private final Loop loop;
@@ -77,7 +80,7 @@ final class Migration {
         return raiseEpochsAbove(MigrationOps.COPIER)
                 .thenCompose(raised -> copy.pass())
                 .thenCompose(copied -> readyBrokers())
-                .thenCompose(ready -> freeze())
+                .thenCompose(ready -> freeze(MAX_FROZEN_MS + MAX_FROZEN_MS_PER_NODE * copy.size()))
                 .thenCompose(frozen -> raiseEpochsAbove(StorePaths.CONTROLLER))
                 .thenCompose(raised -> copy.pass())
                 .thenCompose(copied -> readyBrokers())
@@ -94,11 +97,11 @@ final class Migration {
     }
 
     /** Writing the controller epoch also fences a controller that has just joined and knows no migrations. */
-    private CompletableFuture<Void> freeze() {
+    private CompletableFuture<Void> freeze(long limitMs) {
         loop.schedule(
-                MAX_FROZEN_MS,
+                limitMs,
                 () -> retired.completeExceptionally(
-                        refusal("the last changes were not copied within " + MAX_FROZEN_MS + " ms")));
+                        refusal("the last changes were not copied within " + limitMs + " ms")));
         return source.read(StorePaths.CONTROLLER_EPOCH).thenCompose(read -> {
             StoredNode epoch = read.orElseThrow(() -> refusal("the cluster has not elected a controller yet"));
             return enter(

@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,8 @@ final class TreeCopy {
             .distinct()
             .toList();
 
+    private static final Pattern PARTITION = Pattern.compile(StorePaths.partitions("[^/]+") + "/[0-9]+");
+
     private final WatchedStore source;
     private final WatchedStore target;
     private final StoreOp fence;
@@ -63,6 +66,11 @@ final class TreeCopy {
         this.source = source;
         this.target = target;
         this.fence = fence;
+    }
+
+    /** How many nodes the last pass has found. */
+    int size() {
+        return copied == null ? 0 : copied.size();
     }
 
     /** Copies once. The copy is exact if the source does not change meanwhile. No pass may follow one that failed. */
@@ -84,17 +92,24 @@ final class TreeCopy {
         if (level.isEmpty()) {
             return CompletableFuture.completedFuture(tree);
         }
+        List<String> next = new ArrayList<>();
         return from.read(level)
                 .thenCompose(nodes -> {
                     tree.putAll(nodes);
-                    List<String> parents = nodes.keySet().stream()
-                            .filter(path -> !leaves.contains(path))
-                            .toList();
+                    List<String> parents = new ArrayList<>();
+                    for (String path : nodes.keySet()) {
+                        // Most nodes belong to partitions, whose only child has a known name and no children.
+                        if (PARTITION.matcher(path).matches()) {
+                            next.add(path + "/state");
+                        } else if (!leaves.contains(path)
+                                && !PARTITION.matcher(parent(path)).matches()) {
+                            parents.add(path);
+                        }
+                    }
                     return from.<Map<String, List<String>>>request(
                             done -> BulkRead.children(from.store(), parents, done));
                 })
                 .thenCompose(children -> {
-                    List<String> next = new ArrayList<>();
                     children.forEach((parent, names) -> names.forEach(name -> next.add(parent + "/" + name)));
                     return read(from, next, leaves, tree);
                 });
