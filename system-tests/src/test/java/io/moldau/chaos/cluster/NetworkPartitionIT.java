@@ -6,11 +6,15 @@ import io.moldau.chaos.traffic.Traffic;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.DirectConnection;
 import io.moldau.process.HostNetwork;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -135,15 +139,33 @@ class NetworkPartitionIT {
 
     /** If the follower leads the quorum, the partition's leader loses its session, and leaves the ISR in its place. */
     private void awaitIsrWithout(TopicPartition partition, int follower, int leader) {
+        // A broker that is cut off from the controller keeps its old metadata; the third one reaches both others.
+        int third = REPLICAS.stream()
+                .filter(id -> id != leader && id != follower)
+                .findFirst()
+                .orElseThrow();
         ClusterView.await("an ISR without " + follower, () -> {
-            List<Integer> isr = view.describe(partition).isr().stream()
-                    .map(node -> node.id())
-                    .toList();
+            List<Integer> isr = isrKnownTo(third, partition);
             return !isr.contains(follower) || (store == StoreKind.QUORUM && !isr.contains(leader));
         });
     }
 
+    private List<Integer> isrKnownTo(int broker, TopicPartition partition) throws IOException {
+        try (DirectConnection connection = new DirectConnection(
+                Map.of("bootstrap.servers", cluster.broker(broker).bootstrap()))) {
+            var metadata =
+                    (MetadataResponse) connection.send(new MetadataRequest.Builder(List.of(partition.topic()), false));
+            return metadata.data()
+                    .topics()
+                    .find(partition.topic())
+                    .partitions()
+                    .get(partition.partition())
+                    .isrNodes();
+        }
+    }
+
     private void awaitRecovery(TopicPartition partition, Traffic traffic, String what) {
+        traffic.awaitAcknowledgements(); // until then a change of the ISR may be pending
         view.awaitState(partition, ALL, ALL);
         traffic.awaitProgress();
         System.out.println("NetworkPartitionIT: recovered after: " + what);
