@@ -104,6 +104,20 @@ class LeaderStateTest {
     }
 
     @Test
+    void aFollowerThatFallsSilentBeforeItJoinsHoldsTheHighWatermarkOnlyUntilItLags() {
+        lead(0, BROKER, TWO);
+        fetch(THREE, 0);
+        refuse(ErrorCode.INELIGIBLE_REPLICA);
+        List<AppendReply> waiting = append(ALL);
+        fetch(TWO, 1);
+        assertThat(waiting).isEmpty();
+
+        fixture.scheduler.advance(MAX_LAG_MS + ROUND_MS);
+
+        assertThat(error(waiting)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
     void followersReadToTheEndAndConsumersToTheHighWatermark() {
         lead(0, BROKER, TWO);
         append(1);
