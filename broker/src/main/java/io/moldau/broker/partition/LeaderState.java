@@ -284,9 +284,6 @@ final class LeaderState {
 
     /** Proposes an ISR without the followers that have lagged for too long. */
     void maybeShrinkIsr() {
-        // A follower that was about to join may have fallen silent, and the fetches of the others read nothing new.
-        advanceHighWatermark();
-
         long nowMs = ports.nowMs();
         List<Integer> members = role().isr();
         List<Integer> remaining =

@@ -208,6 +208,7 @@ public final class Partition {
             return false;
         }
         leader.maybeShrinkIsr();
+        leader.advanceHighWatermark(); // a follower that was about to join may have fallen silent
         return true;
     }
 
