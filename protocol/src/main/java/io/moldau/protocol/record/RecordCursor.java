@@ -46,10 +46,7 @@ final class RecordCursor {
      */
     void nextRecord() {
         recordEnd = end;
-        int length = varint();
-        if (length < 0 || length > end - at) {
-            throw bad("record length " + length + " with " + (end - at) + " bytes left");
-        }
+        int length = bounded(0, "record length");
         recordEnd = at + length;
         attributes = readByte();
         timestampDelta = varlong();
@@ -59,11 +56,8 @@ final class RecordCursor {
         keyAt = skip(keyLength);
         valueLength = nullableLength();
         valueAt = skip(valueLength);
-        headerCount = varint();
+        headerCount = bounded(0, "header count");
         headersAt = at;
-        if (headerCount < 0 || headerCount > recordEnd - at) {
-            throw bad("header count " + headerCount + " with " + (recordEnd - at) + " bytes left");
-        }
         for (int i = 0; i < headerCount; i++) {
             skip(length());
             skip(nullableLength());
@@ -163,19 +157,24 @@ final class RecordCursor {
     }
 
     private int length() {
-        int length = varint();
-        if (length < 0 || length > recordEnd - at) {
-            throw bad("length " + length + " with " + (recordEnd - at) + " bytes left");
-        }
-        return length;
+        return bounded(0, "length");
     }
 
     private int nullableLength() {
-        int length = varint();
-        if (length < NULL_LENGTH || length > recordEnd - at) {
-            throw bad("length " + length + " with " + (recordEnd - at) + " bytes left");
+        return bounded(NULL_LENGTH, "length");
+    }
+
+    /** Reads a number between {@code lowest} and the bytes left. Small enough to inline, without the message. */
+    private int bounded(int lowest, String name) {
+        int value = varint();
+        if (value < lowest || value > recordEnd - at) {
+            throw outOfBounds(name, value);
         }
-        return length;
+        return value;
+    }
+
+    private InvalidBatchException outOfBounds(String name, int value) {
+        return bad(name + " " + value + " with " + (recordEnd - at) + " bytes left");
     }
 
     /** Skips a field and returns its start. */
