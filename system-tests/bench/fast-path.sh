@@ -6,4 +6,5 @@ set -euo pipefail
 source "$(dirname "$0")/common.sh"
 # Moldau and Kafka run with the optimising compiler, which tests go without.
 jvm_options+=(-Xms1g -XX:+UseParallelGC -Dmoldau.jvm.options=-XX:+TieredCompilation)
+jvm_options+=(-Dlogback.configurationFile=logback-clients.xml)
 benchmark FastPath "$@"

@@ -58,6 +58,8 @@ class JmxIT {
                     ".*type=(AddPartitionsManager-channel|alter-partition|controller-channel|forwarding"
                             + "|txn-marker-channel)-metrics.*",
                     "Kafka's clients inside of the broker"),
+            Map.entry(".*request=DescribeQuorum", "Kafka offers it with KRaft only"),
+            Map.entry("kafka.log:type=LogAudit,.*", "Kafka has no audit"),
             Map.entry(".*type=kafka-metrics-count", "counts the MBeans of a library"),
             Map.entry(".*type=socket-server-metrics,clientSoftwareName=.*", "the versions of clients are not counted"),
             Map.entry("kafka.utils:type=Throttler.*", "the pace of the cleaner"),
