@@ -9,6 +9,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.moldau.controller.store.raft.Consensus;
+import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.microraft.EngineBytes;
 import io.moldau.sim.QuietLog;
 import java.util.Set;
@@ -259,6 +260,36 @@ class QuorumStoriesTest {
             world.awaitCommits();
         }
         world.checkHistory();
+    }
+
+    @Test
+    void aMemberThatAppliesItsRemovalAndItsReturnTogetherKeepsRunning() {
+        // MicroRaft never adds a founder again, so the member begins as an observer.
+        world = new QuorumWorld(SEED, 2, 1, 1_000);
+        world.interfere(script);
+        elect(1, ALL, ALL);
+        script.pass(request -> true);
+        world.runFor(LONG_MS);
+        world.node(1).call(quorum -> {
+            var unused = quorum.admin().addVoter(3);
+        });
+        world.await("3 votes", () -> member(1).consensus().members().voters().size() == 3);
+        Member removed = member(3).self();
+        world.node(3).crash();
+        call(1, engine -> engine.change(Consensus.Change.REMOVE, removed));
+        world.await(
+                "1 applies the removal",
+                () -> !member(1).consensus().members().all().contains(removed));
+        call(1, engine -> engine.change(Consensus.Change.ADD_LEARNER, removed));
+        world.await(
+                "1 applies the return",
+                () -> member(1).consensus().members().all().contains(removed));
+
+        world.node(3).ensureRunning();
+        world.runFor(LONG_MS);
+
+        world.startClients();
+        world.awaitCommits();
     }
 
     private void start(int voters, int snapshotEntries) {

@@ -11,6 +11,7 @@ import io.microraft.impl.state.FollowerState;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftGroupMembers;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.transport.Transport;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.Member;
@@ -258,7 +259,8 @@ public final class MicroRaftConsensus implements Consensus {
 
     private void onTerminated() {
         close();
-        if (members().all().contains(self)) {
+        // The members do not tell: one task may apply both the removal and a later addition. The report is complete.
+        if (node.getReport().join().getResult().getReason() == RaftNodeReportReason.FATAL_FAILURE) {
             context.exit().accept("the Raft engine has failed");
         } else {
             listener.onRemoved();
