@@ -3,8 +3,10 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.Traced;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +58,27 @@ class FalseAlarmsTest {
         assertThat(samples).isGreaterThan(seeds);
     }
 
+    /** The true violations that disk faults leave: a second copy of a log, or one that its broker has set aside. */
+    private static Set<String> strayDirectories(World world) {
+        Set<String> violations = new HashSet<>();
+        for (SimNode broker : world.brokers()) {
+            for (SimDisk disk : broker.disks()) {
+                for (String path : disk.paths()) {
+                    String name = path.split("/", -1)[0];
+                    if (name.endsWith("-stray")
+                            || broker.disks().stream()
+                                            .filter(each -> each.isDirectory(name))
+                                            .count()
+                                    > 1) {
+                        violations.add("no_file_without_partition broker=%d log_dir=%s name=%s"
+                                .formatted(broker.id(), disk.name(), name));
+                    }
+                }
+            }
+        }
+        return violations;
+    }
+
     /** Looks more often than samples can follow each other. */
     private void watch(World world) {
         RuledCluster.reports(world)
@@ -71,6 +94,7 @@ class FalseAlarmsTest {
                     // These clients commit a counter, whatever the log holds: their violations are real.
                     RuledCluster.violations(world).stream()
                             .filter(violation -> !violation.startsWith("commit_within_log group_id=clerks"))
+                            .filter(violation -> !strayDirectories(world).contains(violation))
                             .forEach(violation -> alarms.add("seed " + world.seed() + ": " + violation));
                 });
         world.timeline()
