@@ -24,6 +24,7 @@ import io.moldau.broker.api.cluster.Loggers;
 import io.moldau.broker.api.cluster.MetadataHandler;
 import io.moldau.broker.api.cluster.MigrateMetadataHandler;
 import io.moldau.broker.api.cluster.QuorumCalls;
+import io.moldau.broker.api.cluster.RefuseStaleMetadata;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.ControllerForwarding;
@@ -148,7 +149,9 @@ record Handlers(
                 new SecurityChanges(security.listeners(), ports.random(), ports.background(), ports.controllerLoop()));
         Loggers loggers = new Loggers(brokerId, ports.logLevels());
         return List.of(
-                awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),
+                awaitingMetadata(new RefuseStaleMetadata(
+                        new MetadataHandler(metadata, clusterId, creation),
+                        () -> quorum.filter(QuorumGraph::isCutOff).isPresent())),
                 awaitingMetadata(new DescribeClusterHandler(metadata, clusterId)),
                 new UpdateFeaturesHandler(),
                 new DescribeBrokerHandler(brokerId, ports.clock()),

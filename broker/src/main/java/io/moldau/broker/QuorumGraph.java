@@ -159,6 +159,11 @@ final class QuorumGraph {
         return store;
     }
 
+    /** Whether the cluster goes on without this broker; false while it may use ZooKeeper. Any thread. */
+    boolean isCutOff() {
+        return quorum.isCutOff() && !(store instanceof MigratingStore);
+    }
+
     /** The cluster to which the log directories belong; empty while they are new. */
     Optional<String> clusterId() {
         return Optional.ofNullable(clusterId);

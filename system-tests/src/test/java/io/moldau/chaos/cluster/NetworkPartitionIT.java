@@ -1,6 +1,7 @@
 package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.chaos.traffic.Traffic;
 import io.moldau.controller.migration.StoreKind;
@@ -119,10 +120,19 @@ class NetworkPartitionIT {
     /** The links between two brokers are cut; each still reaches the third broker, clients and ZooKeeper. */
     private void cutTheLinksBetweenTwoBrokers(TopicPartition partition, Traffic traffic) throws Exception {
         int leader = view.describe(partition).leader().id();
-        int other = followerOf(leader);
+        // The hardest case on a quorum: the partition's leader loses its session, and its clients still reach it.
+        int quorumLeader = store == StoreKind.QUORUM
+                ? view.admin().describeMetadataQuorum().quorumInfo().get().leaderId()
+                : leader;
+        int other = quorumLeader == leader ? followerOf(leader) : quorumLeader;
         network.cut(leader, other);
         network.cut(other, leader);
         awaitIsrWithout(partition, other, leader);
+        if (other == quorumLeader) {
+            ClusterView.await(
+                    "broker " + leader + " refuses to give stale metadata",
+                    () -> catchThrowable(() -> isrKnownTo(leader, partition)) instanceof IOException);
+        }
         traffic.awaitProgress();
         network.healAll();
         awaitRecovery(partition, traffic, "links between " + leader + " and " + other + " cut");

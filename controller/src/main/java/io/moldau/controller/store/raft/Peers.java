@@ -21,6 +21,9 @@ final class Peers {
     /** When each address last refused a connection, unless a message has come from it since. */
     private final Map<HostPort, Long> refused = new HashMap<>();
 
+    /** Since when others hear a leader and this broker none; {@link Long#MAX_VALUE} otherwise. */
+    private long leaderUnheardSinceMs = Long.MAX_VALUE;
+
     Peers(QuorumContext context) {
         this.context = context;
     }
@@ -60,6 +63,17 @@ final class Peers {
     /** The member with the address that it announces, which may be newer than the one in the log. */
     Member current(Member member) {
         return find(member).map(Peer::member).orElse(member);
+    }
+
+    /**
+     * Whether others have heard a leader for a whole session while this broker has not. To be called at each tick.
+     */
+    boolean checkCutOff() {
+        long nowMs = context.clock().monotonicMs();
+        boolean unheard =
+                leader().isEmpty() && all().anyMatch(peer -> peer.announced().term() > 0);
+        leaderUnheardSinceMs = unheard ? Math.min(leaderUnheardSinceMs, nowMs) : Long.MAX_VALUE;
+        return unheard && nowMs - leaderUnheardSinceMs > context.sessionTimeoutMs();
     }
 
     Optional<Peer> leader() {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One broker's part in the quorum, as a voter or an observer: finds the leader, routes messages, and offers the store.
- * Lives on the store's loop, where all methods but {@link #view} are called.
+ * Lives on the store's loop, where all methods but {@link #view} and {@link #isCutOff} are called.
  */
 public final class Quorum {
     private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
@@ -40,6 +40,7 @@ public final class Quorum {
     private @Nullable QuorumLeader leading;
 
     private volatile QuorumView view = QuorumView.NONE;
+    private volatile boolean cutOff;
 
     /** @param engines starts an engine, whenever this broker begins to hold the log */
     public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
@@ -71,6 +72,11 @@ public final class Quorum {
     /** At most one tick old; any thread may ask. */
     public QuorumView view() {
         return view;
+    }
+
+    /** Whether the quorum has a leader that this broker has not heard for a whole session; any thread may ask. */
+    public boolean isCutOff() {
+        return cutOff;
     }
 
     /** Stops taking part. The session ends when the leader finds this broker's address closed. */
@@ -149,10 +155,11 @@ public final class Quorum {
 
     private QuorumMessage.Announce announcement(boolean wantsReply) {
         Membership own = local.membership();
+        int heardTerm = leader == null ? 0 : leader.term();
         return new QuorumMessage.Announce(
                 own.first(),
                 own.members(),
-                leading == null ? 0 : leading.term(),
+                leading == null ? heardTerm : leading.term(),
                 leading != null,
                 wantsReply,
                 formation.configuredVoters());
@@ -238,6 +245,7 @@ public final class Quorum {
         }
         peers.forgetSilent();
         refresh();
+        cutOff = peers.checkCutOff();
         announce();
         if (leading != null) {
             leading.tick();

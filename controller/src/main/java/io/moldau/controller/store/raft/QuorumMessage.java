@@ -47,6 +47,7 @@ sealed interface QuorumMessage {
     /**
      * What the sender knows of the first and of the committed members, and whether it leads.
      *
+     * @param term of the leader that the sender is or hears; 0 without one
      * @param configuredVoters the ids in its {@code quorum.voters}, ascending
      */
     record Announce(

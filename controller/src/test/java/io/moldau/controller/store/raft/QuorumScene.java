@@ -43,6 +43,9 @@ final class QuorumScene {
     final ManualLoop loop = scheduler.loop("store");
     /** Brokers that neither send nor receive. */
     final Set<Integer> isolated = new HashSet<>();
+    /** Pairs of brokers that do not reach each other. */
+    final Set<List<Integer>> cutLinks = new HashSet<>();
+
     /** Brokers that send, and receive nothing. */
     final Set<Integer> deaf = new HashSet<>();
 
@@ -188,7 +191,11 @@ final class QuorumScene {
             loop.schedule(1, () -> {
                 if (!running.containsKey(to) || !address.host().equals(host)) {
                     onRefused.accept(address);
-                } else if (!isolated.contains(id) && !isolated.contains(to) && !deaf.contains(to)) {
+                } else if (!isolated.contains(id)
+                        && !isolated.contains(to)
+                        && !deaf.contains(to)
+                        && !cutLinks.contains(List.of(id, to))
+                        && !cutLinks.contains(List.of(to, id))) {
                     quorum(to).receive(message);
                 }
             });
