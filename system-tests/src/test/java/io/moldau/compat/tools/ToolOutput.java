@@ -20,8 +20,8 @@ record ToolOutput(List<String> lines, int exitCode) {
             // kafka-acls: blanks mark the first and the last entry of a hash table
             new Rule("^ ?(\\t\\(principal=.*\\)) ?$", "$1"),
             // kafka-acls refuses this without asking a broker, and lists a hash set of enum constants
-new Rule("(only supports operations) .*", "$1"),
-new Rule("[A-Za-z0-9+/]{86}==", "HMAC"),
+            new Rule("(only supports operations) .*", "$1"),
+            new Rule("[A-Za-z0-9+/]{86}==", "HMAC"),
             new Rule("^[\\w-]{22}(?= HMAC)|(?<=tokenId : )[\\w-]{22}$", "TOKEN"),
             new Rule("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d", "TIME"),
             new Rule("\\bscripts-\\d\\b", "NAME"),
@@ -55,7 +55,7 @@ new Rule("[A-Za-z0-9+/]{86}==", "HMAC"),
                     + "|log\\.dir|(log\\.)?message\\.timestamp\\.after\\.max\\.ms|moldau\\.[a-z.]+|num\\.recovery\\.threads\\.per\\.data\\.dir"
                     + "|replica\\.lag\\.time\\.max\\.ms|sasl\\.enabled\\.mechanisms|sasl\\.mechanism\\.inter\\.broker\\.protocol"
                     + "|(replica\\.)?socket\\.(send|receive)\\.buffer\\.bytes"
-+ "|socket\\.listen\\.backlog\\.size|zookeeper\\.(connect|session\\.timeout\\.ms))=.*";
+                    + "|socket\\.listen\\.backlog\\.size|zookeeper\\.(connect|session\\.timeout\\.ms))=.*";
 
     /** The tools that print in the order of a hash table. */
     private static final Set<String> UNORDERED =
