@@ -36,10 +36,14 @@ class HostileClientsIT {
     private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
     private static final Duration UNDISTURBED = Duration.ofSeconds(20);
     private static final Duration HOSTILE = Duration.ofMinutes(Long.getLong("moldau.hostile.minutes", 1));
+
+    /** The first hostile requests make both JVMs compile every API, which takes one of two cores. */
+    private static final Duration COMPILING = Duration.ofMinutes(1);
+
     private static final int CLIENTS = 50;
 
     /**
-     * Each client's pause after a response, with five requests in flight: a thousand requests per second from all
+     * Each client's mean pause after a response, with five requests in flight: a thousand requests per second from all
      * clients.
      */
     private static final int PAUSE_MS = 250;
@@ -85,17 +89,19 @@ class HostileClientsIT {
                         .pausing(PAUSE_MS)
                         .start());
             }
+            long coldNs = percentile(latencies(producer, COMPILING), 99);
             long besideNs = percentile(latencies(producer, HOSTILE), 99);
             long heapBytes = LiveHeap.bytes(BROKER.broker().pid());
             loops.close(); // from here on this thread may read the clients' counts
             System.out.printf(
                     "HostileClientsIT: seed %d: %d hostile requests in %s; p99 of a correct producer"
-                            + " %.1f ms, before %.1f ms; live heap %d MB, resident %d MB%n",
+                            + " %.1f ms, before %.1f, cold %.1f; live heap %d MB, resident %d MB%n",
                     SEED,
                     clients.stream().mapToLong(HostileClient::sent).sum(),
-                    HOSTILE,
+                    COMPILING.plus(HOSTILE),
                     besideNs / 1e6,
                     undisturbedNs / 1e6,
+                    coldNs / 1e6,
                     heapBytes >> 20,
                     ResidentMemory.bytes(BROKER.broker().pid()) >> 20);
             assertThat(fault.get()).isNull();

@@ -40,7 +40,7 @@ public final class HostileClient {
     /** The APIs and versions that the broker supports; empty before the ApiVersions response. */
     private List<ApiVersion> offered = List.of();
 
-    /** The pause between a response and the next request. */
+    /** The mean pause between a response and the next request. */
     private int pauseMs;
 
     private int sent;
@@ -90,6 +90,9 @@ public final class HostileClient {
         private Loop.Timer patience = () -> {};
         private int inFlight;
 
+        /** The requests that wait for the end of their pause. */
+        private int paused;
+
         void begin() {
             transport.dial(host, port, DIAL_TIMEOUT_MS, loop, ConnectionOptions.defaults(), this);
         }
@@ -129,17 +132,24 @@ public final class HostileClient {
             }
             answered++;
             inFlight--;
-            if (pauseMs == 0) {
-                sendRequests();
-            } else {
-                loop.schedule(pauseMs, this::sendRequests);
+            while (inFlight + paused < IN_FLIGHT && connection != null) {
+                if (pauseMs == 0) {
+                    sendOne();
+                } else {
+                    sendAfterPause();
+                }
             }
         }
 
-        private void sendRequests() {
-            while (inFlight < IN_FLIGHT && connection != null) {
-                sendOne();
-            }
+        /** Equal pauses would make clients that started together send in waves. */
+        private void sendAfterPause() {
+            paused++;
+            loop.schedule(chance.nextInt(2 * pauseMs), () -> {
+                paused--;
+                if (connection != null) {
+                    sendOne();
+                }
+            });
         }
 
         private void sendOne() {

@@ -15,14 +15,18 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -122,13 +126,40 @@ final class HostileRequests {
     private static final int LONGEST = 32_767;
     private static final int MAX_ELEMENTS = 500;
 
+    /** Without this cache, reflection makes a request cost its client more than it costs the broker. */
+    private static final Map<Class<?>, Struct> STRUCTS = new ConcurrentHashMap<>();
+
+    private record Field(
+            String name, AnnotatedType type, @Nullable Object byDefault) {}
+
+    private record Struct(Constructor<?> constructor, List<Field> fields) {
+        static Struct of(Class<?> type) {
+            try {
+                Object builder = type.getMethod("builder").invoke(null);
+                Object defaults = builder.getClass().getMethod("build").invoke(builder);
+                List<Class<?>> types = new ArrayList<>();
+                List<Field> fields = new ArrayList<>();
+                for (RecordComponent component : type.getRecordComponents()) {
+                    types.add(component.getType());
+                    fields.add(new Field(
+                            component.getName(),
+                            component.getAnnotatedType(),
+                            component.getAccessor().invoke(defaults)));
+                }
+                return new Struct(type.getDeclaredConstructor(types.toArray(Class<?>[]::new)), fields);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError(type + " is not a generated message", e);
+            }
+        }
+    }
+
     private final RandomGenerator chance;
 
     /** How many more elements the lists of the message may have, all of them together. */
     private int elements;
 
-    /** Fields that a version does not have, or that cannot be null in it, as {@code version Message.Struct.field}. */
-    private final Set<String> missing = new HashSet<>();
+    /** Fields that a version does not have, or that cannot be null in it, by {@code version Message.Struct}. */
+    private final Map<String, Set<String>> missing = new HashMap<>();
 
     HostileRequests(RandomGenerator chance) {
         this.chance = chance;
@@ -145,7 +176,10 @@ final class HostileRequests {
                 request.write(out, version);
                 return request;
             } catch (UnsupportedFieldException e) {
-                missing.add(version + " " + String.valueOf(e.getMessage()).split(" ", 2)[0]);
+                String field = String.valueOf(e.getMessage()).split(" ", 2)[0];
+                int dot = field.lastIndexOf('.');
+                missing.computeIfAbsent(version + " " + field.substring(0, dot), struct -> new HashSet<>())
+                        .add(field.substring(dot + 1));
             } finally {
                 out.release();
             }
@@ -161,21 +195,17 @@ final class HostileRequests {
     }
 
     private Object message(Class<?> type, String path, int version) {
+        Struct struct = STRUCTS.computeIfAbsent(type, Struct::of);
+        Set<String> lacking = missing.getOrDefault(version + " " + path, Set.of());
+        Object[] values = new Object[struct.fields().size()];
+        for (int i = 0; i < values.length; i++) {
+            Field field = struct.fields().get(i);
+            values[i] = lacking.contains(field.name())
+                    ? field.byDefault()
+                    : affordable(field.name(), value(field.type(), path, field.name(), version));
+        }
         try {
-            Object builder = type.getMethod("builder").invoke(null);
-            Object defaults = builder.getClass().getMethod("build").invoke(builder);
-            RecordComponent[] components = type.getRecordComponents();
-            Class<?>[] types = new Class<?>[components.length];
-            Object[] values = new Object[components.length];
-            for (int i = 0; i < components.length; i++) {
-                types[i] = components[i].getType();
-                values[i] = missing.contains(version + " " + path + "." + components[i].getName())
-                        ? components[i].getAccessor().invoke(defaults)
-                        : affordable(
-                                components[i].getName(),
-                                value(components[i].getAnnotatedType(), path, components[i].getName(), version));
-            }
-            return type.getDeclaredConstructor(types).newInstance(values);
+            return struct.constructor().newInstance(values);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(type + " is not a generated message", e);
         }
@@ -231,7 +261,7 @@ final class HostileRequests {
     }
 
     private String text(String path, String field) {
-        boolean setting = path.matches(".*Configs?") && chance.nextInt(10) > 0;
+        boolean setting = (path.endsWith("Config") || path.endsWith("Configs")) && chance.nextInt(10) > 0;
         String[] words = !setting ? WORDS : field.equals("name") ? SETTINGS : VALUES;
         return chance.nextInt(200) == 0 ? "x".repeat(LONGEST) : words[chance.nextInt(words.length)];
     }
