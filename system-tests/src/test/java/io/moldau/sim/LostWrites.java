@@ -45,7 +45,8 @@ final class LostWrites {
      * or, if one has lost its disk, until an operator decides.
      */
     boolean isStranded(TopicPartition partition) {
-        return store.inSync(partition).stream().allMatch(member -> isTainted(member, partition));
+        Set<Integer> isr = store.inSync().get(partition);
+        return isr != null && isr.stream().allMatch(member -> isTainted(member, partition));
     }
 
     /** Whether a broker in the ISR other than this one has all records of a partition. */
