@@ -212,9 +212,9 @@ public final class SimWriter {
         if (!checked) {
             return;
         }
-        boolean guaranteed = written && acks == Acks.ALL && offset >= 0;
+        boolean guaranteed = written && acks == Acks.ALL;
         Outcome outcome = guaranteed ? Outcome.OK : isNeverSent(error) ? Outcome.FAIL : Outcome.UNKNOWN;
-        if (guaranteed) {
+        if (guaranteed && offset >= 0) {
             invariants.onAcknowledged(new TopicPartition(topic, partition), offset);
         }
         history.add(new Write(
