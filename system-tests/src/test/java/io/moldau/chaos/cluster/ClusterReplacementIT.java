@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -45,7 +46,7 @@ class ClusterReplacementIT {
 
     private final Cluster cluster = Cluster.start("Replacement", ClusterReplacementIT::settings);
     private final List<TransactionalWriter> writers = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Future<?>> writing = new ArrayList<>();
     private Map<TopicPartition, List<String>> committedBefore = Map.of();
 
     private static void settings(BrokerProcess broker) {
@@ -99,9 +100,7 @@ class ClusterReplacementIT {
     }
 
     private void start(TransactionalWriter writer) {
-        Thread thread = new Thread(() -> writer.run(PAUSE), writer.name());
-        threads.add(thread);
-        thread.start();
+        writing.add(writer.start(PAUSE));
     }
 
     private void awaitInSync() {
@@ -150,8 +149,8 @@ class ClusterReplacementIT {
     /** Checks that the topic has every committed transaction completely, once and in order, and no aborted one. */
     private void finish() throws Exception {
         writers.forEach(TransactionalWriter::finish);
-        for (Thread thread : threads) {
-            thread.join();
+        for (Future<?> each : writing) {
+            each.get();
         }
         for (TransactionalWriter writer : writers) {
             writer.begin();

@@ -3,6 +3,7 @@ package io.moldau.chaos.traffic;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /**
@@ -24,13 +25,12 @@ public final class TransactionalProgram {
         Path end = Path.of(args[5]);
         try (TransactionalWriter writer = new TransactionalWriter(
                 args[0], args[1], args[2], Integer.parseInt(args[3]), Long.parseLong(args[4]))) {
-            Thread thread = new Thread(() -> writer.run(PAUSE), writer.name());
-            thread.start();
-            while (thread.isAlive() && !Files.exists(end)) {
-                thread.join(PAUSE.toMillis());
+            Future<?> writing = writer.start(PAUSE);
+            while (!writing.isDone() && !Files.exists(end)) {
+                Thread.sleep(PAUSE.toMillis());
             }
             writer.finish();
-            thread.join();
+            writing.get();
             writer.begin();
             writer.end(true); // every marker before it is written
             System.out.println(

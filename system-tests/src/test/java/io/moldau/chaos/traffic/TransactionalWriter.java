@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -80,8 +81,14 @@ public final class TransactionalWriter implements AutoCloseable {
         return outcomes.lastIndexOf(Outcome.COMMITTED);
     }
 
-    /** Writes one transaction after the other until {@link #finish}, with a pause after each. */
-    public void run(Duration pause) {
+    /** Writes transactions on a new thread until {@link #finish}, with a pause after each. The result has its failure. */
+    public Future<?> start(Duration pause) {
+        FutureTask<?> writing = new FutureTask<>(() -> run(pause), null);
+        new Thread(writing, name).start();
+        return writing;
+    }
+
+    private void run(Duration pause) {
         while (!finishing) {
             begin();
             end(random.nextInt(4) > 0);
@@ -89,7 +96,7 @@ public final class TransactionalWriter implements AutoCloseable {
         }
     }
 
-    /** Makes {@link #run} return after its present transaction. Any thread may call. */
+    /** Ends the thread of {@link #start} after its present transaction. Any thread may call. */
     public void finish() {
         finishing = true;
     }

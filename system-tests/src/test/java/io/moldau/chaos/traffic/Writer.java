@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,7 +43,7 @@ public final class Writer {
     private final AtomicLong acknowledged = new AtomicLong();
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     private volatile int recordsPerSecond = Integer.MAX_VALUE;
-    private final Thread thread;
+    private final FutureTask<?> writing = new FutureTask<>(this::run, null);
     private volatile boolean ending;
 
     /** @param acks {@code all} for an idempotent producer that retries; {@code 1} for one without retries */
@@ -52,7 +54,7 @@ public final class Writer {
         this.idempotent = acks.equals("all");
         this.history = history;
         this.chance = new Random(seed);
-        this.thread = new Thread(this::run, "writer-" + id);
+
         settings.put("bootstrap.servers", bootstrap);
         settings.put("acks", acks);
         settings.put("reconnect.backoff.ms", 20);
@@ -80,7 +82,7 @@ public final class Writer {
     }
 
     public Writer start() {
-        thread.start();
+        new Thread(writing, "writer-" + id).start();
         return this;
     }
 
@@ -89,10 +91,14 @@ public final class Writer {
         return acknowledged.get();
     }
 
-    /** Stops writing, waits for the outcome of every write, and closes the producer. */
+    /** Stops writing, waits for the outcome of every write, and closes the producer. Throws if the writer has failed. */
     public void finish() throws InterruptedException {
         ending = true;
-        thread.join();
+        try {
+            writing.get();
+        } catch (ExecutionException e) {
+            throw new AssertionError("writer " + id + " failed", e.getCause());
+        }
     }
 
     private void run() {

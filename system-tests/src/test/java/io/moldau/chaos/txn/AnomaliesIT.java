@@ -90,6 +90,7 @@ class AnomaliesIT {
         System.out.printf(
                 "AnomaliesIT: %d transactions, %d committed records, %d kills%n",
                 history.size(), records.size(), KILLS);
+        assertThat(records).as("committed records").isNotEmpty();
         assertThat(Anomalies.in(history, records)).as("seed %d", SEED).isEmpty();
     }
 
