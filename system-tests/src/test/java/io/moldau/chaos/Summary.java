@@ -2,11 +2,14 @@ package io.moldau.chaos;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -19,7 +22,7 @@ import org.xml.sax.SAXException;
 /**
  * Prints a summary of a long test run from Maven's reports: the test classes and their durations, slowest first, their
  * measurements (the lines that begin with the name of the test class), and the failures, with the first line of the
- * message and the seed.
+ * message and the seed. It also names what did not run: skipped tests, and classes without a report of this build.
  */
 public final class Summary {
 
@@ -32,21 +35,41 @@ public final class Summary {
     private static final int MOST_LINES = 4;
     private static final int MOST_CHARACTERS = 160;
 
-    private record Result(String name, double seconds, int tests, List<String> failures, List<String> measured) {
+    private record Result(
+            String name,
+            double seconds,
+            int tests,
+            List<String> failures,
+            List<String> skipped,
+            List<String> measured) {
 
         boolean isListed() {
-            return seconds >= MIN_LISTED_S || !failures.isEmpty() || !measured.isEmpty();
+            return seconds >= MIN_LISTED_S || !failures.isEmpty() || !skipped.isEmpty() || !measured.isEmpty();
+        }
+
+        String verdict() {
+            if (!failures.isEmpty()) {
+                return "FAILED";
+            }
+            return skipped.isEmpty() ? "ok" : "SKIPS";
         }
     }
 
     private Summary() {}
 
-    /** Reads the reports of all modules below the directory that the argument names. */
+    /** Reads the reports of all modules below the directory that the argument names. Runs in Maven's JVM. */
     public static void main(String[] args) throws IOException {
+        System.out.println(
+                page(Path.of(args[0]), ManagementFactory.getRuntimeMXBean().getStartTime()));
+    }
+
+    /** The summary of the reports that were written since {@code startMs}. */
+    static String page(Path root, long startMs) throws IOException {
         List<Result> results;
-        try (Stream<Path> files = Files.walk(Path.of(args[0]), REPORT_DEPTH)) {
+        try (Stream<Path> files = Files.walk(root, REPORT_DEPTH)) {
             results = files.map(Path::toFile)
                     .filter(file -> file.getName().matches("TEST-.*\\.xml"))
+                    .filter(file -> file.lastModified() >= startMs)
                     .map(Summary::read)
                     .sorted(Comparator.comparingDouble(Result::seconds).reversed())
                     .toList();
@@ -55,19 +78,44 @@ public final class Summary {
         results.stream().filter(Result::isListed).forEach(result -> describe(result, page));
         long failed =
                 results.stream().filter(result -> !result.failures().isEmpty()).count();
-        page.append("%d classes with %d tests; %d classes failed%n"
+        page.append("%d classes with %d tests; %d classes failed, %d tests skipped%n"
                 .formatted(
-                        results.size(), results.stream().mapToInt(Result::tests).sum(), failed));
-        System.out.println(page);
+                        results.size(),
+                        results.stream().mapToInt(Result::tests).sum(),
+                        failed,
+                        results.stream()
+                                .mapToInt(result -> result.skipped().size())
+                                .sum()));
+        List<String> missing = testClasses(root);
+        results.forEach(result -> missing.remove(result.name()));
+        if (!missing.isEmpty()) {
+            page.append(shortened(
+                    missing.size() + " classes did not run, or their JVM died: " + String.join(", ", missing)));
+        }
+        return page.toString();
+    }
+
+    private static List<String> testClasses(Path root) throws IOException {
+        PathMatcher isTest = root.getFileSystem().getPathMatcher("glob:**/src/test/java/**{Test,IT}.java");
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(isTest::matches)
+                    .map(file -> file.getFileName().toString().replace(".java", ""))
+                    .sorted()
+                    .collect(Collectors.toCollection(ArrayList::new));
+        }
+    }
+
+    private static String shortened(String line) {
+        return line.substring(0, Math.min(line.length(), MOST_CHARACTERS));
     }
 
     private static void describe(Result result, StringBuilder page) {
-        page.append("%-6s %5.0f s  %s%n"
-                .formatted(result.failures().isEmpty() ? "ok" : "FAILED", result.seconds(), result.name()));
-        Stream.concat(result.failures().stream(), result.measured().stream())
-                .forEach(line -> page.append("                 ")
-                        .append(line, 0, Math.min(line.length(), MOST_CHARACTERS))
-                        .append('\n'));
+        page.append("%-6s %5.0f s  %s%n".formatted(result.verdict(), result.seconds(), result.name()));
+        Stream.of(result.failures(), result.skipped(), result.measured())
+                .flatMap(List::stream)
+                .distinct()
+                .forEach(line ->
+                        page.append("                 ").append(shortened(line)).append('\n'));
     }
 
     private static Result read(File report) {
@@ -99,7 +147,14 @@ public final class Summary {
                 Double.parseDouble(suite.getAttribute("time").replace(",", "")),
                 Integer.parseInt(suite.getAttribute("tests")),
                 failures,
+                elements(suite, "skipped").map(Summary::reasonOf).toList(),
                 measured.subList(Math.max(0, measured.size() - MOST_LINES), measured.size()));
+    }
+
+    /** A condition gives its reason in an attribute, and an assumption in a stack trace. */
+    private static String reasonOf(Element skipped) {
+        String reason = skipped.getTextContent().lines().findFirst().orElse(skipped.getAttribute("message"));
+        return "skipped: " + reason.replaceFirst(".*Assumption failed: ", "");
     }
 
     private static Stream<Element> elements(Element suite, String tag) {

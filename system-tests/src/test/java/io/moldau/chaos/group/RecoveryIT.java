@@ -68,7 +68,7 @@ class RecoveryIT {
     @CsvSource({"1, true", "10, true", "1, false", "10, false"})
     void theNewCoordinatorHasEveryAcknowledgedCommit(int factor, boolean checkpoints) throws Exception {
         boolean kafka = BrokerKind.underTest() == BrokerKind.KAFKA; // which has no checkpoints
-        assumeTrue(factor <= MAX_FACTOR && (checkpoints || !kafka));
+        assumeTrue(factor <= MAX_FACTOR && (checkpoints || !kafka), "needs -Dmoldau.times=" + factor + " and Moldau");
         List<Long> durationsMs = new ArrayList<>();
         for (int i = 0; i < (checkpoints ? REPEATS : 1); i++) {
             durationsMs.add(recover(factor, checkpoints, kafka).durationMs());
