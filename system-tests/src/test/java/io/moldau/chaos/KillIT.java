@@ -2,6 +2,7 @@ package io.moldau.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.chaos.history.Checker;
 import io.moldau.chaos.history.History;
 import io.moldau.chaos.traffic.Reader;
@@ -9,6 +10,9 @@ import io.moldau.chaos.traffic.Writer;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Limits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -63,6 +70,18 @@ class KillIT {
         System.out.printf(
                 "KillIT: %d kills, %d writes, %d reads, no anomaly%n",
                 KILLS, history.writes().size(), history.reads().size());
+    }
+
+    /** With an id that outlasts a boot, a broker takes a power cut for a kill, and leads without the lost records. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @EnabledIfSystemProperty(named = "moldau.broker.under.test", matches = "moldau")
+    void theLogDirectoryNamesTheBootOfTheKernel() throws IOException {
+        String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+        Path stored = BROKER.broker().data().resolve(ShutdownMarker.BOOT_NAME);
+
+        Awaitility.await("a boot id").atMost(Limits.HANG).until(() -> Files.exists(stored));
+        assertThat(stored).hasContent(bootId);
     }
 
     private static Writer writer(int id, String acks, History history) {

@@ -10,6 +10,7 @@ import io.moldau.sim.disk.SimDisk;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,28 @@ class StoriesTest {
         leader.disk().fail(SimDisk.Operation.WRITE, "");
         long before = writer.acknowledged(0);
         world.runUntil(() -> writer.acknowledged(0) > before + 50, 10_000, "records after the failure");
+    }
+
+    /** The second is virtual, so the load of the machine does not count. One of the brokers is the controller. */
+    @ParameterizedTest(name = "broker {0}")
+    @ValueSource(ints = {1, 2, 3})
+    void otherBrokersLeadWithinASecondOfAKill(int killed) {
+        World world = new World(1);
+        world.addBrokers(3, Map.of("num.partitions", "3"));
+        SimWriter writer = world.writer(ORDERS.topic(), 3, Acks.ALL);
+        world.runUntil(() -> writer.acknowledged() > 50, 30_000, "some records");
+        world.runFor(2_000); // the producer's backoff from the creation of the topic ends
+        int led = IntStream.range(0, 3)
+                .filter(partition -> leaderOf(world, new TopicPartition(ORDERS.topic(), partition))
+                                .id()
+                        == killed)
+                .findFirst()
+                .orElseThrow();
+        long end = world.endOffset(ORDERS.topic(), led);
+
+        world.broker(killed).kill();
+
+        world.runUntil(() -> writer.acknowledgedEnd(led) > end, 1_000, "the next leader acknowledges a record");
     }
 
     /** The leader had records that its successor lacked, and truncated them after its restart. */

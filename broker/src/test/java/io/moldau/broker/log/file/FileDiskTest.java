@@ -9,6 +9,8 @@ import io.moldau.broker.log.disk.DiskContract;
 import io.moldau.broker.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,26 @@ class FileDiskTest extends DiskContract {
         Disk disk = emptyDisk();
         assertThatThrownBy(() -> disk.open("../x", Access.WRITE)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> disk.delete("/etc/x")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** The tests of power loss run on fakes, and no read shows whether a file is durable: the JDK's events do. */
+    @Test
+    void syncsReachTheOperatingSystem() throws IOException {
+        Disk disk = emptyDisk();
+        Path events = directory.resolve("events.jfr");
+        try (Recording recording = new Recording();
+                DiskFile file = disk.open("x", Access.WRITE)) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            file.force();
+            disk.syncDirectory("");
+            recording.stop();
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .extracting(event -> event.getString("path"))
+                .contains(Path.of(disk.name(), "x").toString(), disk.name());
     }
 
     @Test
