@@ -81,7 +81,7 @@ public final class TransactionalWriter implements AutoCloseable {
         return outcomes.lastIndexOf(Outcome.COMMITTED);
     }
 
-    /** Writes transactions on a new thread until {@link #finish}, with a pause after each. The result has its failure. */
+    /** Writes transactions on a new thread until {@link #finish}, with a pause after each. Returns its outcome. */
     public Future<?> start(Duration pause) {
         FutureTask<?> writing = new FutureTask<>(() -> run(pause), null);
         new Thread(writing, name).start();

@@ -91,7 +91,7 @@ public final class Writer {
         return acknowledged.get();
     }
 
-    /** Stops writing, waits for the outcome of every write, and closes the producer. Throws if the writer has failed. */
+    /** Stops writing, waits for the outcome of every write, and closes the producer. Throws if it has failed. */
     public void finish() throws InterruptedException {
         ending = true;
         try {
