@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,13 @@ class LauncherTest {
         assertThat(run(Map.of("LC_ALL", "C"), "bin/moldau", "topic", "list")).startsWith("LC_ALL=C.UTF-8");
         assertThat(run(Map.of("LANG", "C.UTF-8"), "bin/moldau", "topic", "list"))
                 .startsWith("LC_ALL=");
+    }
+
+    @Test
+    void theSystemsErrorsAreNotTranslated() throws IOException, InterruptedException {
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$LANGUAGE\"\n");
+
+        assertThat(run(Map.of("LANGUAGE", "de"), "bin/moldau", "dev")).containsExactly("C");
     }
 
     @Test
@@ -111,8 +119,7 @@ class LauncherTest {
             throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
-        builder.environment().remove("LOG_DIR");
+        builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
