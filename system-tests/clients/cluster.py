@@ -4,6 +4,8 @@ import os
 import re
 import subprocess
 
+from limits import HANG_S
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.join(HERE, "..", "..")
 MOLDAU = os.path.join(ROOT, "bin", "moldau")
@@ -11,7 +13,7 @@ JAR = os.path.join(ROOT, "bin", "target", "moldau.jar")
 ZOOKEEPER = "org.apache.zookeeper.server.ZooKeeperServerMain"
 SETTINGS = {
     "zookeeper.session.timeout.ms": 30000,
-    "zookeeper.connection.timeout.ms": 30000,  # on a busy machine ZooKeeper may start after the brokers
+    "zookeeper.connection.timeout.ms": HANG_S * 1000,  # on a busy machine ZooKeeper may start after the brokers
     "offsets.topic.replication.factor": 3,
     "offsets.topic.num.partitions": 5,
     "min.insync.replicas": 2,

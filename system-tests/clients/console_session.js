@@ -10,7 +10,7 @@ const TOPIC = 'console-orders'
 const BEHIND = 123
 const SCRIPT = '<img src="/none" onerror="alert(1)">'
 const GROUP = `console readers/é ${SCRIPT}`
-const WAIT_MS = 120000
+const WAIT_MS = 240000
 
 const [bootstrap, http] = process.argv.slice(2)
 
@@ -41,7 +41,7 @@ async function until(what, condition) {
 
 /** Reads the topic as a member of the group until nothing is left, and leaves the group. */
 async function catchUp(kafka, end) {
-  const consumer = kafka.consumer({ groupId: GROUP, sessionTimeout: 6000, heartbeatInterval: 500, maxWaitTimeInMs: 100 })
+  const consumer = kafka.consumer({ groupId: GROUP, sessionTimeout: 60000, heartbeatInterval: 500, maxWaitTimeInMs: 100 })
   let read = 0
   await consumer.connect()
   await consumer.subscribe({ topic: TOPIC, fromBeginning: true })
@@ -53,7 +53,7 @@ async function catchUp(kafka, end) {
 /** Opens each page, and stays on that of the group. Fails at an error, and at a request to another host. */
 async function openConsole(path) {
   const { chromium } = require('playwright-core')
-  const browser = await chromium.launch({ executablePath: path })
+  const browser = await chromium.launch({ executablePath: path, timeout: WAIT_MS })
   const page = await browser.newPage()
   page.setDefaultTimeout(WAIT_MS)
   const faults = []
@@ -98,10 +98,10 @@ async function main() {
   const metrics = await (await get('/metrics')).text()
   if (!health.ready || !/^jvm_threads_current \d+$/m.test(metrics)) throw new Error(JSON.stringify(health) + metrics)
 
-  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'console-session', logLevel: logLevel.ERROR })
+  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'console-session', connectionTimeout: WAIT_MS, logLevel: logLevel.ERROR })
   const admin = kafka.admin()
   await admin.connect()
-  await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 1, replicationFactor: 1 }], waitForLeaders: true })
+  await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 1, replicationFactor: 1 }], waitForLeaders: true, timeout: WAIT_MS })
   await admin.disconnect()
   const producer = kafka.producer()
   await producer.connect()

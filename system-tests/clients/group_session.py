@@ -17,9 +17,10 @@ import time
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import KafkaAdminClient, NewTopic
 
+from limits import HANG_S, PATIENT
+
 PARTITIONS = 5
 RECORDS_PER_SECOND = 200
-LIMIT_S = 240
 HERE = os.path.dirname(os.path.abspath(__file__))
 MOLDAU = os.path.join(HERE, "..", "..", "bin", "moldau")
 MOLDAU_SETTINGS = ["session.timeout.ms=6000", "heartbeat.interval.ms=500", "partition.assignment.strategy=range"]
@@ -78,11 +79,11 @@ class Member:
 
     def stop(self):
         self.process.terminate()
-        self.process.wait(LIMIT_S)
+        self.process.wait(HANG_S)
 
     def kill(self):
         self.process.kill()
-        self.process.wait(LIMIT_S)
+        self.process.wait(HANG_S)
 
     def error_output(self):
         with open(self.errors.name) as lines:
@@ -92,7 +93,7 @@ class Member:
 class Writer(threading.Thread):
     def __init__(self, bootstrap, topic):
         super().__init__(daemon=True)
-        self.producer = KafkaProducer(bootstrap_servers=bootstrap.split(","), acks="all", retries=100)
+        self.producer = KafkaProducer(bootstrap_servers=bootstrap.split(","), acks="all", retries=100, **PATIENT)
         self.topic = topic
         self.written = 0
         self.stopped = threading.Event()
@@ -113,7 +114,7 @@ class Writer(threading.Thread):
 
 
 def wait_until(what, condition):
-    deadline = time.monotonic() + LIMIT_S
+    deadline = time.monotonic() + HANG_S
     while not condition():
         assert time.monotonic() < deadline, "not in time: " + what
         time.sleep(0.1)
@@ -126,7 +127,7 @@ def await_progress(members):
 
 
 def committed(bootstrap, group, topic):
-    consumer = KafkaConsumer(bootstrap_servers=bootstrap.split(","), group_id=group, enable_auto_commit=False)
+    consumer = KafkaConsumer(bootstrap_servers=bootstrap.split(","), group_id=group, enable_auto_commit=False, **PATIENT)
     offsets = [consumer.committed(TopicPartition(topic, partition)) or 0 for partition in range(PARTITIONS)]
     consumer.close()
     return sum(offsets)
@@ -134,7 +135,7 @@ def committed(bootstrap, group, topic):
 
 def ends(bootstrap, topic):
     """The end offset of each partition, by its number."""
-    consumer = KafkaConsumer(bootstrap_servers=bootstrap.split(","))
+    consumer = KafkaConsumer(bootstrap_servers=bootstrap.split(","), **PATIENT)
     offsets = consumer.end_offsets([TopicPartition(topic, partition) for partition in range(PARTITIONS)])
     consumer.close()
     return {partition.partition: offset for partition, offset in offsets.items()}
@@ -153,7 +154,7 @@ def end(members):
 
 
 def create_topic(bootstrap, topic, replicas):
-    admin = KafkaAdminClient(bootstrap_servers=bootstrap.split(","))
+    admin = KafkaAdminClient(bootstrap_servers=bootstrap.split(","), **PATIENT)
     admin.create_topics([NewTopic(topic, num_partitions=PARTITIONS, replication_factor=replicas)])
     admin.close()
 

@@ -8,6 +8,8 @@ import sys
 from kafka import KafkaConsumer
 from kafka.errors import CommitFailedError
 
+from limits import PATIENT
+
 
 def main():
     running = [True]
@@ -21,6 +23,7 @@ def main():
         enable_auto_commit=False,
         session_timeout_ms=6000,
         heartbeat_interval_ms=500,
+        **PATIENT,
     )
     while running:
         batches = consumer.poll(timeout_ms=200)

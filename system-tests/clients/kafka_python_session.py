@@ -8,29 +8,29 @@ from kafka import KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import KafkaAdminClient, NewTopic
 
 import sample
+from limits import HANG_S, PATIENT
 
 CODECS = [None, "gzip", "snappy", "lz4", "zstd"]
-READ_TIMEOUT_MS = 30_000
 
 
 def session(bootstrap, codec):
     topic = "kafka-python-%s" % (codec or "none")
-    admin = KafkaAdminClient(bootstrap_servers=bootstrap)
+    admin = KafkaAdminClient(bootstrap_servers=bootstrap, **PATIENT)
     admin.create_topics([NewTopic(topic, num_partitions=1, replication_factor=1)])
     admin.close()
 
     sent = sample.Checksum()
-    producer = KafkaProducer(bootstrap_servers=bootstrap, compression_type=codec, acks="all", linger_ms=20)
+    producer = KafkaProducer(bootstrap_servers=bootstrap, compression_type=codec, acks="all", linger_ms=20, **PATIENT)
     futures = []
     for key, value, headers in sample.records(seed=topic):
         sent.add(key, value, headers)
         futures.append(producer.send(topic, key=key, value=value, headers=headers, partition=0))
     for position, future in enumerate(futures):
-        assert future.get(timeout=240).offset == position, "offsets are dense"
+        assert future.get(timeout=HANG_S).offset == position, "offsets are dense"
     producer.close()
 
     read = sample.Checksum()
-    consumer = KafkaConsumer(bootstrap_servers=bootstrap, consumer_timeout_ms=READ_TIMEOUT_MS)
+    consumer = KafkaConsumer(bootstrap_servers=bootstrap, consumer_timeout_ms=HANG_S * 1000, **PATIENT)
     partition = TopicPartition(topic, 0)
     consumer.assign([partition])
     consumer.seek_to_beginning(partition)

@@ -11,7 +11,7 @@ const RECORDS = 20000
 const LARGE_EVERY = 5000
 const LARGE_BYTES = 900000
 const BATCH = 250
-const READ_LIMIT_MS = 240000
+const WAIT_MS = 240000
 const CODECS = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP, snappy: CompressionTypes.Snappy }
 
 const [bootstrap] = process.argv.slice(2)
@@ -100,7 +100,7 @@ async function consume(kafka, topic, expected) {
   await consumer.subscribe({ topic, fromBeginning: true })
   const read = new Checksum()
   await new Promise((resolve, reject) => {
-    const limit = setTimeout(resolve, READ_LIMIT_MS)
+    const limit = setTimeout(resolve, WAIT_MS)
     consumer.on(consumer.events.CRASH, ({ payload }) => reject(payload.error))
     consumer.run({
       eachBatch: async ({ batch }) => {
@@ -120,7 +120,7 @@ async function session(kafka, codec) {
   const topic = `kafkajs-${codec}`
   const admin = kafka.admin()
   await admin.connect()
-  await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }] })
+  await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }], timeout: WAIT_MS })
   await admin.disconnect()
   const sent = await produce(kafka, topic, CODECS[codec])
   const read = await consume(kafka, topic, sent.count)
@@ -130,7 +130,7 @@ async function session(kafka, codec) {
 }
 
 async function main() {
-  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'session', logLevel: logLevel.WARN })
+  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'session', connectionTimeout: WAIT_MS, logLevel: logLevel.WARN })
   let good = true
   for (const codec of Object.keys(CODECS)) good = (await session(kafka, codec)) && good
   process.exitCode = good ? 0 : 1

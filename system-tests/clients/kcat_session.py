@@ -11,8 +11,10 @@ import sys
 from kafka.admin import KafkaAdminClient, NewTopic
 
 import sample
+from limits import HANG_S, PATIENT
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
+KCAT = ["kcat", "-m", str(HANG_S)]  # by default it waits five seconds for metadata
 RUN_HEADERS = [("run", b"1"), ("empty", b"")]
 
 
@@ -22,7 +24,7 @@ def as_sent(key, value, nulls):
 
 
 def produce(bootstrap, topic, codec, part, nulls):
-    command = ["kcat", "-P", "-b", bootstrap, "-t", topic, "-p", "0", "-z", codec, "-K", "\t", "-X", "acks=all"]
+    command = [*KCAT, "-P", "-b", bootstrap, "-t", topic, "-p", "0", "-z", codec, "-K", "\t", "-X", "acks=all"]
     if nulls:
         command.append("-Z")
     else:
@@ -34,7 +36,7 @@ def produce(bootstrap, topic, codec, part, nulls):
 
 def consume(bootstrap, topic, count):
     """Yields (key, value, headers) from the lengths and contents that kcat prints."""
-    command = ["kcat", "-C", "-q", "-b", bootstrap, "-t", topic, "-p", "0", "-o", "beginning", "-c", str(count), "-e"]
+    command = [*KCAT, "-C", "-q", "-b", bootstrap, "-t", topic, "-p", "0", "-o", "beginning", "-c", str(count), "-e"]
     command += ["-X", "check.crcs=true", "-f", "%K\t%k\t%S\t%s\t%h\n"]
     output = subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout
     for line in output.splitlines():
@@ -49,7 +51,7 @@ def consume(bootstrap, topic, count):
 
 def session(bootstrap, codec):
     topic = "kcat-%s" % codec
-    admin = KafkaAdminClient(bootstrap_servers=bootstrap)
+    admin = KafkaAdminClient(bootstrap_servers=bootstrap, **PATIENT)
     admin.create_topics([NewTopic(topic, num_partitions=1, replication_factor=1)])
     admin.close()
 

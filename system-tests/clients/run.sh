@@ -2,10 +2,12 @@
 # Runs a session of every non-Java client against a broker: each client creates topics, produces 20,000 records per codec
 # and consumes them, and the checksums must be equal. Then each client reads in groups; the brokers of the last group are
 # killed and stopped one by one. A browser follows a group in the web console, if there is a Chromium.
-#   run.sh                starts a Moldau broker with bin/moldau, three more from port 29093 on, and a secured one
+#   run.sh                starts a Moldau broker with bin/moldau, three more, and a secured one, all on free ports
 #   run.sh HOST:PORT      uses a running broker (for example Apache Kafka, to check the sessions) and kills none
 set -uo pipefail
-unset CDPATH
+# What the user has set for other brokers and clients, such as a JMX port or a login, does not apply here.
+unset CDPATH JMX_PORT "${!KAFKA_@}" "${!MOLDAU_@}"
+export KCAT_CONFIG=/dev/null
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 export PYTHONDONTWRITEBYTECODE=1 KAFKAJS_NO_PARTITIONER_WARNING=1 NODE_NO_WARNINGS=1
@@ -13,6 +15,7 @@ export PYTHONDONTWRITEBYTECODE=1 KAFKAJS_NO_PARTITIONER_WARNING=1 NODE_NO_WARNIN
 "$here/install.sh" || { echo "the clients could not be installed" >&2; exit 1; }
 
 work=$(mktemp -d)
+export LOG_DIR=$work/logs
 broker=
 cleanup() {
   [ -z "$broker" ] || { kill "$broker" 2>/dev/null && wait "$broker" 2>/dev/null; }
@@ -23,11 +26,12 @@ trap cleanup EXIT
 if [ $# -gt 0 ]; then
   bootstrap=$1
 else
-  port=${MOLDAU_TEST_PORT:-29092}
+  coproc "$here/ports.py"
+  read -r port <&"${COPROC[0]}" || exit 1
   bootstrap=127.0.0.1:$port
-  http=$((port + 552))
+  http=$((port + 7))
   printf '%s\n' broker.id=1 "listeners=PLAINTEXT://$bootstrap" "log.dirs=$work/data" "moldau.http.port=$http" offsets.topic.replication.factor=1 \
-    group.initial.rebalance.delay.ms=200 > "$work/server.properties"
+    zookeeper.connection.timeout.ms=240000 group.initial.rebalance.delay.ms=200 > "$work/server.properties"
   "$root/bin/moldau" broker start "$work/server.properties" > "$work/broker.out" 2>&1 &
   broker=$!
   for _ in $(seq 2400); do

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # kcat produces to "moldau dev --secure", and consumes in a group, with the client file that the command writes. With
-# another password the broker refuses it. Arguments: a port, and a new directory.
+# another password the broker refuses it. Arguments: the first of two free ports, and a new directory.
 set -euo pipefail
 port=$1 data=$2
 mkdir "$data"
 
 LOG_DIR=$data "$(dirname "$0")/../../bin/moldau" dev --secure --port "$port" --data "$data" \
-  --override moldau.authentication.timeout.ms=240000 \
+  --override moldau.authentication.timeout.ms=240000 --override "moldau.http.port=$((port + 1))" \
   --override group.initial.rebalance.delay.ms=0 --override offsets.topic.num.partitions=1 > "$data/out" 2>&1 &
 dev=$!
 trap 'kill "$dev" 2>/dev/null && wait "$dev" || true' EXIT
