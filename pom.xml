@@ -73,6 +73,8 @@
     <!-- What Chronicle Bytes and Netty's direct buffers need; the launcher's jar manifest carries the same. -->
     <jvm.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
     <test.heap>512m</test.heap>
+    <!-- Libraries such as H2 and the JDK translate messages that tests compare. -->
+    <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <!-- Most test JVMs live for seconds: the optimising compiler and the bytecode verifier cost them more than they give. -->
     <light.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</light.jvm>
     <test.jvm>${light.jvm}</test.jvm>
@@ -80,6 +82,8 @@
     <test.forks>1</test.forks>
     <!-- Tests with this tag are long, timed or random; the profile "chaos" runs them, too. -->
     <tests.left.out>chaos</tests.left.out>
+    <!-- Whether randomised tests take a new seed in each build. -->
+    <seed.random>false</seed.random>
     <!-- How many simulated clusters a build runs, from which seed on, or for how many minutes. -->
     <sim.seeds>200</sim.seeds>
     <quorum.seeds>30</quorum.seeds>
@@ -239,11 +243,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx${test.heap} ${test.jvm} ${jvm.flags}</argLine>
+            <argLine>-Xmx${test.heap} ${test.jvm} ${test.locale} ${jvm.flags}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${tests.left.out}</excludedGroups>
+            <environmentVariables>
+              <LANGUAGE>C</LANGUAGE> <!-- as in bin/moldau -->
+            </environmentVariables>
             <systemPropertyVariables>
+              <seed.random>${seed.random}</seed.random>
               <sim.seeds>${sim.seeds}</sim.seeds>
               <quorum.seeds>${quorum.seeds}</quorum.seeds>
               <sim.from>${sim.from}</sim.from>
@@ -355,6 +363,7 @@
       <id>chaos</id>
       <properties>
         <tests.left.out/>
+        <seed.random>true</seed.random>
         <sim.seeds>1000</sim.seeds>
         <quorum.seeds>1000</quorum.seeds>
       </properties>

@@ -77,12 +77,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} ${light.jvm} ${jvm.flags}</argLine>
+          <argLine>-Xmx${test.heap} ${light.jvm} ${test.locale} ${jvm.flags}</argLine>
           <forkCount>4</forkCount> <!-- most tests wait most of the time -->
           <runOrder>alphabetical</runOrder> <!-- the same on every machine; chaos, with the longest, comes first -->
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests> <!-- -Dit.test names a test of one execution -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <environmentVariables>
+            <LANGUAGE>C</LANGUAGE> <!-- as in bin/moldau -->
+          </environmentVariables>
           <systemPropertyVariables>
             <moldau.oracle.directory>${oracle.directory}</moldau.oracle.directory>
             <moldau.classpath.file>${moldau.classpath.file}</moldau.classpath.file>
@@ -140,7 +143,7 @@
                   <forkCount>1</forkCount>
                   <groups>timed</groups>
                   <!-- With the optimising compiler, as in production. -->
-                  <argLine>-Xmx${test.heap} -XX:+UseSerialGC ${jvm.flags}</argLine>
+                  <argLine>-Xmx${test.heap} -XX:+UseSerialGC ${test.locale} ${jvm.flags}</argLine>
                   <systemPropertyVariables>
                     <moldau.jvm.options>-XX:+UseSerialGC</moldau.jvm.options>
                   </systemPropertyVariables>

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,7 +67,10 @@ class CompletionTest {
                 + "COMP_WORDS=(\"$@\"); COMP_CWORD=$(($# - 1)); _moldau; printf '%s\\n' \"${COMPREPLY[@]}\"\n";
         List<String> command = new ArrayList<>(List.of("bash", "-c", script, "completion", moldau.toString()));
         command.addAll(List.of(words));
-        Process bash = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        // Bash would warn of a locale that is not installed.
+        builder.environment().keySet().retainAll(Set.of("PATH"));
+        Process bash = builder.start();
         String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(bash.waitFor()).as(output).isZero();
         return output.lines().filter(line -> !line.isEmpty()).toList();

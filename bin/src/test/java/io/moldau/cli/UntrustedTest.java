@@ -36,7 +36,11 @@ class UntrustedTest {
     @ValueSource(
             strings = {"", "x; echo y #", "it's", "$(echo y)`echo z`", "~", "*", "ä\\n\n'\u001b[2J\\", "!!", "a=b"})
     void aShellReadsTheSameText(String text) throws IOException, InterruptedException {
-        Process bash = new ProcessBuilder("bash", "-c", "printf %s " + Untrusted.word(text)).start();
+        // Without a locale, the JVM passes only ASCII in an argument.
+        Process bash = new ProcessBuilder("bash").start();
+        try (var script = bash.outputWriter(StandardCharsets.UTF_8)) {
+            script.write("printf %s " + Untrusted.word(text));
+        }
 
         assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .isEqualTo(text);

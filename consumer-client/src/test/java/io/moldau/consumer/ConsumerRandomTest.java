@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.ConsumerConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.TestSeed;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.runtime.system.SystemClock;
@@ -29,7 +30,7 @@ class ConsumerRandomTest {
     private static final int PARTITIONS = 3;
     private static final int MAX_BATCH = 20;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final NettyLoopGroup group = new NettyLoopGroup("test", 1, (where, cause) -> cause.printStackTrace());
     private final Loop loop = group.loops().get(0);

@@ -11,6 +11,7 @@ import io.moldau.producer.FakeCluster.Serve;
 import io.moldau.producer.FakeCluster.WriteButAnswer;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +31,7 @@ class ProducerRandomTest {
 
     @Test
     void acknowledgedRecordsAreInTheLogOnceAndInOrder() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         int runs = Long.getLong("seed") == null ? RUNS : 1;
         for (int run = 0; run < runs; run++) {
             try {

@@ -8,6 +8,7 @@ import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.Ports;
 import io.moldau.process.ZooKeeperView;
+import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,8 +38,7 @@ class DoctorIT {
 
             await(() -> assertThat(run(cluster, 0, "cluster", "health", "--exit-when-healthy"))
                     .contains("The cluster is healthy: 3 brokers, 1 partitions, controller "));
-            await(() -> assertThat(run(cluster, 0, "doctor", "--zookeeper", zooKeeper))
-                    .startsWith("Nothing is wrong with 3 brokers, 1 partitions"));
+            await(() -> assertNoFindings(cluster));
 
             create(admin, "loose", 3, Map.of("min.insync.replicas", "1"));
             cluster.broker(3).stop();
@@ -78,6 +78,21 @@ class DoctorIT {
                     .contains("late: unclean.leader.election.enable=true")
                     .contains("late-0: records with timestamps in the future")
                     .contains("no partition is moving: leader.replication.throttled.replicas=* (--topic single)"));
+        }
+    }
+
+    /** The brokers share the disk of this machine, which the doctor rightly reports if it is almost full. */
+    private static void assertNoFindings(Cluster cluster) {
+        File disk = cluster.broker(1).data().toFile();
+        String zooKeeper = cluster.zooKeeper().connect();
+        if (disk.getUsableSpace() < disk.getTotalSpace() / 10) {
+            assertThat(run(cluster, 1, "doctor", "--zookeeper", zooKeeper).lines())
+                    .anyMatch(line -> line.startsWith("3 findings in 3 brokers, 1 partitions"))
+                    .filteredOn(line -> line.contains("of the disk are free"))
+                    .hasSize(3);
+        } else {
+            assertThat(run(cluster, 0, "doctor", "--zookeeper", zooKeeper))
+                    .startsWith("Nothing is wrong with 3 brokers, 1 partitions");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -108,15 +109,14 @@ final class TransactionSession {
             }
             System.out.println(TRANSACTIONS + " transactions took " + (System.currentTimeMillis() - startedMs) + " ms");
         }
-        try (Admin admin = Admin.create(properties())) {
-            long offset = Objects.requireNonNull(admin.listConsumerGroupOffsets(topic)
-                            .partitionsToOffsetAndMetadata()
-                            .get()
-                            .get(source))
+        // A commit returns before its markers are written. Unlike an admin client, a consumer waits for them (KIP-447).
+        Properties properties = properties();
+        properties.put("group.id", topic);
+        try (var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
+            long offset = Objects.requireNonNull(
+                            consumer.committed(Set.of(source), Limits.HANG).get(source))
                     .offset();
             check(offset == TRANSACTIONS - 1, "the last committed offset counts, not " + offset);
-        } catch (Exception e) {
-            throw new AssertionError(e);
         }
     }
 

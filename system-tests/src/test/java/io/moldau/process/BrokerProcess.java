@@ -1,8 +1,8 @@
 package io.moldau.process;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +197,8 @@ public final class BrokerProcess implements AutoCloseable {
         properties.putAll(settings);
         try {
             Files.createDirectories(directory);
-            try (Writer out = Files.newBufferedWriter(file)) {
+            // Kafka reads ISO 8859-1; a stream gets escapes for the other letters of a path.
+            try (OutputStream out = Files.newOutputStream(file)) {
                 properties.store(out, null);
             }
         } catch (IOException e) {

@@ -3,6 +3,8 @@ package io.moldau.process;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -93,12 +95,8 @@ public final class ClassPaths {
     }
 
     private static String testClasses() {
-        return Path.of(ClassPaths.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .getPath())
-                .toString();
+        URL location = ClassPaths.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString())).toString();
     }
 
     private static String property(String name) {

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,16 @@ public final class JavaProcess implements Program {
     private static final List<String> LIGHT = List.of(
             System.getProperty("moldau.jvm.options", "-XX:TieredStopAtLevel=1").split(" ", -1));
 
+    /** Kafka's tools print numbers in the format of their locale. */
+    private static final List<String> ENGLISH = List.of("-Duser.language=en", "-Duser.country=US");
+
+    private static final Queue<Process> STARTED = new ConcurrentLinkedQueue<>();
+
+    static {
+        // A test that fails in its setup, or a build that is cancelled, leaves no process behind.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> STARTED.forEach(Process::destroyForcibly)));
+    }
+
     private final String name;
     private final Path output;
     private final Process process;
@@ -40,6 +52,7 @@ public final class JavaProcess implements Program {
         this.output = output;
         this.process = process;
         this.archive = archive;
+        STARTED.add(process);
     }
 
     /**
@@ -66,6 +79,7 @@ public final class JavaProcess implements Program {
             line.addAll(archive.options());
         }
         line.addAll(LIGHT);
+        line.addAll(ENGLISH);
         if (jvmOptions.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
             line.add("-XX:+UseSerialGC");
         }
@@ -114,7 +128,8 @@ public final class JavaProcess implements Program {
     /** Sends a signal, by its name for {@code kill}. */
     public void signal(String name) {
         try {
-            int exit = new ProcessBuilder("kill", "-" + name, Long.toString(pid()))
+            // Small container images have no kill but that of the shell.
+            int exit = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid())
                     .inheritIO()
                     .start()
                     .waitFor();

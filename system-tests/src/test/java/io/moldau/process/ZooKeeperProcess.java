@@ -31,10 +31,13 @@ public final class ZooKeeperProcess implements AutoCloseable {
 
     private JavaProcess launch() {
         Path settings = directory.resolve("zookeeper.properties");
+        // ZooKeeper reads ISO 8859-1, and the path of the checkout may have any letter.
+        Path data = Path.of("")
+                .toAbsolutePath()
+                .relativize(directory.toAbsolutePath().resolve("zookeeper"));
         try {
             Files.createDirectories(directory);
-            Files.writeString(
-                    settings, """
+            Files.writeString(settings, """
                     dataDir=%s
                     clientPort=%d
                     clientPortAddress=%s
@@ -42,7 +45,7 @@ public final class ZooKeeperProcess implements AutoCloseable {
                     tickTime=200
                     maxSessionTimeout=60000
                     admin.enableServer=false
-                    """.formatted(directory.resolve("zookeeper"), port, host.address()) + moreSettings);
+                    """.formatted(data, port, host.address()) + moreSettings);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -37,6 +37,9 @@ class SimulationTest {
     private static final long MINUTES = Long.getLong("sim.minutes", 0);
     private static final int MAX_FAULTS = Integer.getInteger("sim.faults", Integer.MAX_VALUE);
 
+    /** A machine may have more processors than the heap has room for clusters. */
+    private static final long HEAP_BYTES_PER_RUN = 32 << 20;
+
     @Test
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
         Long seed = Long.getLong("sim.seed");
@@ -53,7 +56,8 @@ class SimulationTest {
     }
 
     private static void runMany() throws InterruptedException, ExecutionException {
-        int threads = Runtime.getRuntime().availableProcessors();
+        Runtime jvm = Runtime.getRuntime();
+        int threads = (int) Math.min(jvm.availableProcessors(), jvm.maxMemory() / HEAP_BYTES_PER_RUN);
         long startNs = System.nanoTime();
         long endNs = startNs + TimeUnit.MINUTES.toNanos(MINUTES);
         ExecutorService pool = Executors.newFixedThreadPool(threads);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StartedBrokersTest {
 
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = Duration.ofMinutes(4);
 
     @TempDir
     Path directory = Path.of("");
@@ -93,8 +93,8 @@ class StartedBrokersTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            if (!latch.await(240, TimeUnit.SECONDS)) {
-                throw new AssertionError("nothing happened for 30 s");
+            if (!latch.await(LONG.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError("nothing happened for " + LONG);
             }
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -13,6 +13,7 @@ import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.Role;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatches;
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -50,12 +52,9 @@ class ChangingLeadersTest {
     private long nextMark = 1;
 
     static List<Long> seeds() {
-        long first = System.getProperty("seed") == null ? new Random().nextLong() : Long.getLong("seed");
-        List<Long> seeds = new ArrayList<>(List.of(first));
-        for (long seed = 1; seed < 20; seed++) {
-            seeds.add(seed);
-        }
-        return seeds;
+        return LongStream.concat(LongStream.of(TestSeed.get()), LongStream.rangeClosed(2, 20))
+                .boxed()
+                .toList();
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -3,6 +3,7 @@ package io.moldau.consumer.assignor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.TestSeed;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ class AssignorOracleTest {
     private static final int RUNS = 400;
 
     private static void play(Consumer<Random> game) {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         int runs = Long.getLong("seed") == null ? RUNS : 1;
         for (int run = 0; run < runs; run++) {
             try {

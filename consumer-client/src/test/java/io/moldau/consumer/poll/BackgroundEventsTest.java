@@ -36,13 +36,14 @@ class BackgroundEventsTest {
         loop.start();
         int received = 0;
         int wakeups = 0;
-        while (loop.isAlive()) {
+        // The other thread may end before the first wait.
+        do {
             try {
                 received += events.await(1_000_000) == null ? 0 : 1;
             } catch (WakeupException e) {
                 wakeups++;
             }
-        }
+        } while (loop.isAlive());
         while (events.poll() != null) {
             received++;
         }

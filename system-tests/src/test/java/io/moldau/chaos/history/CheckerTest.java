@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.history.Anomaly.Kind;
 import io.moldau.chaos.history.Write.Outcome;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ class CheckerTest {
                 violation("a record was never written", Kind.PHANTOM, (history, at) -> history.writes.remove(at)));
         return violations.entrySet().stream()
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
-                    long seed = System.nanoTime();
+                    long seed = TestSeed.get();
                     int at = 10 + new Random(seed).nextInt(RECORDS - 20);
                     TestHistory history = new TestHistory();
                     entry.getValue().change().accept(history, at);

@@ -217,12 +217,17 @@ class ScriptsIT {
                             || replaced.contains(Step.of(line).tool()))
                     .map(ScriptsIT::withServer)
                     .map(line -> line.replace("SERVER", target.bootstrap())
-                            .replace("DIR", directory.toString())
-                            .replace("DATA", target.broker().data().toString())
+                            .replace("DIR", relative(directory))
+                            .replace("DATA", relative(target.broker().data()))
                             .replace("NAME", target.name()))
                     .toList();
             return ToolRun.start(version, directory, script, lines, replaced);
         }
+    }
+
+    /** A step splits at blanks, which the path of the checkout may have. */
+    private static String relative(Path path) {
+        return Path.of("").toAbsolutePath().relativize(path).toString();
     }
 
     private static String withServer(String step) {

@@ -28,7 +28,7 @@ record ToolOutput(List<String> lines, int exitCode) {
             new Rule("/\\S*/(data|tools-[0-9.]+)\\b", "DIRECTORY"),
             new Rule("(TopicId|Cluster ID): [\\w-]{22}", "$1: ID"),
             new Rule("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID"),
-            new Rule("\\b1[78]\\d{11}\\b", "TIME"),
+            new Rule("\\b(1[7-9]|2\\d)\\d{11}\\b", "TIME"),
             new Rule("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[:,]\\d{3}", "TIME"),
             new Rule("\\b\\d+(\\.\\d+)? (ms|records/sec|MB/sec)\\b", "N $2"),
             new Rule("\\b(producerId: ?)\\d+", "$1ID"), // depends on how often producers asked for one

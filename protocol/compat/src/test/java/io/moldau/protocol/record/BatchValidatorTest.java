@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.moldau.protocol.runtime.TestSeed;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ class BatchValidatorTest {
     @ParameterizedTest
     @EnumSource
     void acceptsBatchesOfKafkasProducer(CompressionType type) {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("BatchValidatorTest -Dseed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {

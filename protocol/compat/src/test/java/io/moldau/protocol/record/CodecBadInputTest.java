@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.sun.management.ThreadMXBean;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -58,7 +59,7 @@ class CodecBadInputTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void flippedBitsCauseOnlyInvalidBatchExceptions(CompressionType type) {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("CodecBadInputTest -Dseed=" + seed);
         Random random = new Random(seed);
         byte[] packed = compress(type, sample(5_000));

@@ -3,6 +3,7 @@ package io.moldau.protocol.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordRoundTripTest {
     private static final int LIMIT_BYTES = 64 << 20;
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     private final Random random = new Random(SEED);
     private final Codecs codecs = new Codecs();

@@ -249,6 +249,8 @@ class NettyTransportTest {
                 assertThat(socket.getInputStream().readAllBytes()).hasSize(sentBytes);
             }
         }
+        // The peer may see the end of the connection before the loop has returned the lease.
+        group.close();
         assertThat(leases.get()).isZero();
     }
 
