@@ -16,6 +16,7 @@ import io.moldau.consumer.poll.Rebalances;
 import io.moldau.consumer.poll.SingleThreadGuard;
 import io.moldau.protocol.api.ConsumerGroupMetadata;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.ClusterMetadata;
@@ -92,7 +93,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         if (topics.isEmpty()) {
             unsubscribe();
         } else {
-            subscribe(new TopicSelection.Named(Set.copyOf(topics)), listener);
+            subscribe(new TopicSelection.Named(Ordered.copyOf(topics)), listener);
         }
     }
 
@@ -148,7 +149,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws ConsumeException if the offsets are not committed; after a timeout they may be committed later
      */
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
-        threadGuard.run(() -> member().commits().sync(Map.copyOf(offsets), timeout));
+        threadGuard.run(() -> member().commits().sync(Ordered.copyOf(offsets), timeout));
     }
 
     /** Commits what polls have returned, without waiting; {@code callback} receives the result. */
@@ -163,7 +164,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** The offsets that the group has committed; omits the partitions that have none. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions, Duration timeout) {
-        return threadGuard.call(() -> member().commits().committed(Set.copyOf(partitions), timeout));
+        return threadGuard.call(() -> member().commits().committed(Ordered.copyOf(partitions), timeout));
     }
 
     /**
@@ -180,7 +181,7 @@ public final class Consumer<K, V> implements AutoCloseable {
             if (member != null && member.rebalances().isSubscribed()) {
                 throw new IllegalStateException("topics are subscribed to: unsubscribe first");
             }
-            assignment.assign(Set.copyOf(partitions));
+            assignment.assign(Ordered.copyOf(partitions));
         });
     }
 

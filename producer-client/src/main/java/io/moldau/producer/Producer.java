@@ -7,6 +7,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatchBuilder;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +168,7 @@ public final class Producer<K, V> implements AutoCloseable {
      */
     public void sendOffsetsToTransaction(Map<TopicPartition, Long> offsets, ConsumerGroupMetadata group)
             throws InterruptedException {
-        Map<TopicPartition, Long> copy = Map.copyOf(offsets);
+        Map<TopicPartition, Long> copy = Ordered.copyOf(offsets);
         if (copy.isEmpty()) {
             return;
         }

@@ -4,6 +4,7 @@ import io.moldau.producer.Cluster.Assigned;
 import io.moldau.protocol.api.ConsumerGroupMetadata;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Ordered;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -103,7 +104,7 @@ final class TransactionParticipants {
         if (additions > 0) {
             return;
         }
-        Set<TopicPartition> adding = Set.copyOf(newPartitions);
+        Set<TopicPartition> adding = Ordered.copyOf(newPartitions);
         CompletableFuture<?> unused = add(done -> coordinator.addPartitions(id, adding, done), () -> {
             partitions.addAll(adding);
             newPartitions.removeAll(adding);

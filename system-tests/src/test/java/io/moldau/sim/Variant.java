@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.protocol.runtime.Ordered;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,8 +107,8 @@ record Variant(
             }
         }
         return new Variant(
-                Map.copyOf(brokers),
-                Map.copyOf(orders),
+                Ordered.copyOf(brokers),
+                Ordered.copyOf(orders),
                 CHANGING.get(chance.nextInt(CHANGING.size())),
                 small ? SMALL_FETCHES : Map.of(),
                 small ? LARGEST_BYTES : USUAL_BYTES,

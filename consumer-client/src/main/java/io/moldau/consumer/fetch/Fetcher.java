@@ -10,6 +10,7 @@ import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.FetchResponse.PartitionData;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.ClusterMetadata;
@@ -89,7 +90,7 @@ public final class Fetcher {
      */
     public void startCommitted(ConsumerGroup group, Map<TopicPartition, Integer> generations) {
         group.committed(
-                Set.copyOf(generations.keySet()),
+                Ordered.copyOf(generations.keySet()),
                 () -> generations.entrySet().stream()
                         .anyMatch(entry -> awaitingOffset(entry.getKey(), entry.getValue()) != null),
                 (offsets, failure) -> generations.forEach((name, generation) -> {

@@ -11,6 +11,7 @@ import io.moldau.protocol.message.ListOffsetsResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.ClusterClient;
@@ -90,7 +91,7 @@ public final class OffsetLookup {
             public void onFound(TopicPartition partition, OffsetAndTimestamp offset) {
                 found.put(partition, offset);
                 if (found.size() == timestamps.size()) {
-                    result.complete(Map.copyOf(found));
+                    result.complete(Ordered.copyOf(found));
                 }
             }
 
@@ -123,7 +124,7 @@ public final class OffsetLookup {
     private void request() {
         retry = null;
         Map<Integer, Map<TopicPartition, Long>> byLeader = new HashMap<>();
-        for (Map.Entry<TopicPartition, Long> entry : Map.copyOf(pending).entrySet()) {
+        for (Map.Entry<TopicPartition, Long> entry : Ordered.copyOf(pending).entrySet()) {
             TopicPartition partition = entry.getKey();
             ClusterMetadata.Broker leader = client.metadata().leader(partition);
             ErrorCode refusal = refusal(client.metadata().topic(partition.topic()));

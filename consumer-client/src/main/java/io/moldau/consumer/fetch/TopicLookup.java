@@ -6,6 +6,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.ClusterClient;
@@ -81,7 +82,7 @@ public final class TopicLookup implements RpcCallback<MetadataResponse> {
         topics.values().removeIf(one -> one.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         Topic found = topic == null ? null : topics.get(topic);
         if (found == null || found.error() == ErrorCode.NONE) {
-            result.complete(Map.copyOf(topics));
+            result.complete(Ordered.copyOf(topics));
         } else if (found.error().isRetriable()) {
             retryLater();
         } else {

@@ -5,6 +5,7 @@ import io.moldau.consumer.assignor.Subscription;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ConsumerProtocolAssignment;
 import io.moldau.protocol.message.ConsumerProtocolSubscription;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.wire.InvalidFrameException;
 import io.moldau.protocol.wire.Message;
 import io.moldau.protocol.wire.WireReader;
@@ -103,7 +104,7 @@ final class GroupProtocol {
         }
         byte @Nullable [] userData = read.userData();
         return new Subscription(
-                Set.copyOf(read.topics()),
+                Ordered.copyOf(read.topics()),
                 new OwnedPartitions(Math.max(OwnedPartitions.NO_GENERATION, read.generationId()), owned),
                 userData == null ? null : ByteBuffer.wrap(userData).asReadOnlyBuffer());
     }
@@ -123,7 +124,7 @@ final class GroupProtocol {
                 topic.partitions().forEach(partition -> assigned.add(new TopicPartition(topic.topic(), partition)));
             }
         }
-        return Set.copyOf(assigned);
+        return Ordered.copyOf(assigned);
     }
 
     private static int version(int written, int known) {

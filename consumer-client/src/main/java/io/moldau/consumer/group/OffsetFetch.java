@@ -8,6 +8,7 @@ import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopic;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.OffsetFetchResponse;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.CoordinatorClient;
 import io.moldau.protocol.transport.client.CoordinatorClient.Reply;
 import java.util.Collection;
@@ -95,7 +96,7 @@ final class OffsetFetch {
                 }
             }
         }
-        return new Result(builder.error, Map.copyOf(builder.offsets));
+        return new Result(builder.error, Ordered.copyOf(builder.offsets));
     }
 
     private static final class ResultBuilder {

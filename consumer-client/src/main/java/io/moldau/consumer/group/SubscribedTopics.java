@@ -4,6 +4,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.ClusterClient;
@@ -93,7 +94,7 @@ final class SubscribedTopics {
         // Metadata requests must not name a topic that was deleted: they may create it again.
         client.removeTopics(gone);
         client.addTopics(newNames);
-        names = Set.copyOf(newNames);
+        names = Ordered.copyOf(newNames);
     }
 
     private void list(TopicSelection.Matching matching, int attempt) {

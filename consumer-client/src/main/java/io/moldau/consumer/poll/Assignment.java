@@ -10,6 +10,7 @@ import io.moldau.consumer.group.ConsumerGroup;
 import io.moldau.consumer.group.OffsetAndMetadata;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class Assignment {
     }
 
     public Set<TopicPartition> names() {
-        return Set.copyOf(positions.keySet());
+        return Ordered.copyOf(positions.keySet());
     }
 
     public boolean isEmpty() {

@@ -12,6 +12,7 @@ import io.moldau.protocol.api.ConsumerGroupMetadata;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -84,7 +85,7 @@ public final class Commits {
 
     /** Commits, without waiting or repeating; {@code callback} runs during a later poll or close. */
     public void async(Map<TopicPartition, OffsetAndMetadata> offsets, CommitCallback callback) {
-        Map<TopicPartition, OffsetAndMetadata> copy = Map.copyOf(offsets);
+        Map<TopicPartition, OffsetAndMetadata> copy = Ordered.copyOf(offsets);
         post(
                 copy,
                 Duration.ZERO,

@@ -9,6 +9,7 @@ import io.moldau.consumer.group.GroupEvent;
 import io.moldau.consumer.group.TopicSelection;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.Ordered;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -190,7 +191,7 @@ public final class Rebalances {
     private static Set<TopicPartition> minus(Set<TopicPartition> all, Set<TopicPartition> some) {
         Set<TopicPartition> rest = new HashSet<>(all);
         rest.removeAll(some);
-        return Set.copyOf(rest);
+        return Ordered.copyOf(rest);
     }
 
     /**

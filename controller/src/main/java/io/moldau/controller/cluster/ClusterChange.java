@@ -1,6 +1,7 @@
 package io.moldau.controller.cluster;
 
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Ordered;
 import java.util.List;
 import java.util.Map;
 
@@ -79,7 +80,7 @@ public sealed interface ClusterChange {
     /** The settings of an entity were replaced. */
     record ConfigSet(ConfigEntity entity, Map<String, String> config) implements ClusterChange {
         public ConfigSet {
-            config = Map.copyOf(config);
+            config = Ordered.copyOf(config);
         }
     }
 }

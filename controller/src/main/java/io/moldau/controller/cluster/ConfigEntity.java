@@ -66,4 +66,10 @@ public record ConfigEntity(Kind kind, String name) {
     public String path() {
         return kind.path() + "/" + name;
     }
+
+    /** An enum's own hash differs in each JVM, and so would the order of the entities in a simulation. */
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + kind.ordinal();
+    }
 }

@@ -1,5 +1,6 @@
 package io.moldau.controller.policy;
 
+import io.moldau.protocol.runtime.Ordered;
 import java.util.List;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ public record NewTopic(
         Map<String, String> configs) {
 
     public NewTopic {
-        assignments = Map.copyOf(assignments);
-        configs = Map.copyOf(configs);
+        assignments = Ordered.copyOf(assignments);
+        configs = Ordered.copyOf(configs);
     }
 }

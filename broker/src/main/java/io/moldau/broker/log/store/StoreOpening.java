@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,7 +55,7 @@ final class StoreOpening {
     private final Map<TopicPartition, Log> logs = new HashMap<>();
     private final Map<TopicPartition, LogDir> unopened = new HashMap<>();
 
-    private final Map<DirectoryRun, Attempt> attempts = new HashMap<>();
+    private final Map<DirectoryRun, Attempt> attempts = new LinkedHashMap<>();
 
     /** Loaders that still have logs to open. */
     private int busyLoaders;

@@ -6,6 +6,7 @@ import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.moldau.protocol.runtime.Ordered;
 import io.moldau.protocol.transport.client.ClusterMetadata.Broker;
 import io.moldau.protocol.transport.client.ClusterMetadata.Partition;
 import io.moldau.protocol.transport.client.ClusterMetadata.Topic;
@@ -42,7 +43,8 @@ final class MetadataMerge {
                 topics.put(name, topic(before.topic(name), topic, name));
             }
         }
-        return new ClusterMetadata(answer.clusterId(), answer.controllerId(), Map.copyOf(brokers), Map.copyOf(topics));
+        return new ClusterMetadata(
+                answer.clusterId(), answer.controllerId(), Ordered.copyOf(brokers), Ordered.copyOf(topics));
     }
 
     private static Topic topic(@Nullable Topic before, MetadataResponseTopic answer, String name) {
