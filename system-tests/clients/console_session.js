@@ -11,6 +11,8 @@ const BEHIND = 123
 const SCRIPT = '<img src="/none" onerror="alert(1)">'
 const GROUP = `console readers/é ${SCRIPT}`
 const WAIT_MS = 240000
+// By default kafkajs waits one second for a connection, and about ten for a coordinator.
+const PATIENT = { connectionTimeout: WAIT_MS, retry: { retries: 15 } }
 
 const [bootstrap, http] = process.argv.slice(2)
 
@@ -98,7 +100,7 @@ async function main() {
   const metrics = await (await get('/metrics')).text()
   if (!health.ready || !/^jvm_threads_current \d+$/m.test(metrics)) throw new Error(JSON.stringify(health) + metrics)
 
-  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'console-session', connectionTimeout: WAIT_MS, logLevel: logLevel.ERROR })
+  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'console-session', ...PATIENT, logLevel: logLevel.ERROR })
   const admin = kafka.admin()
   await admin.connect()
   await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 1, replicationFactor: 1 }], waitForLeaders: true, timeout: WAIT_MS })

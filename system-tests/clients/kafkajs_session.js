@@ -12,6 +12,8 @@ const LARGE_EVERY = 5000
 const LARGE_BYTES = 900000
 const BATCH = 250
 const WAIT_MS = 240000
+// By default kafkajs waits one second for a connection, and about ten for a coordinator.
+const PATIENT = { connectionTimeout: WAIT_MS, retry: { retries: 15 } }
 const CODECS = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP, snappy: CompressionTypes.Snappy }
 
 const [bootstrap] = process.argv.slice(2)
@@ -130,7 +132,7 @@ async function session(kafka, codec) {
 }
 
 async function main() {
-  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'session', connectionTimeout: WAIT_MS, logLevel: logLevel.WARN })
+  const kafka = new Kafka({ brokers: [bootstrap], clientId: 'session', ...PATIENT, logLevel: logLevel.WARN })
   let good = true
   for (const codec of Object.keys(CODECS)) good = (await session(kafka, codec)) && good
   process.exitCode = good ? 0 : 1
