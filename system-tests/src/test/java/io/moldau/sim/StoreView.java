@@ -9,6 +9,7 @@ import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Ordered;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +103,7 @@ final class StoreView {
                 tree.read(path, null)
                         .ifPresent(node -> found.put(
                                 partition,
-                                Set.copyOf(PartitionStateNode.decode(partition, node)
+                                Ordered.copyOf(PartitionStateNode.decode(partition, node)
                                         .isr())));
             }
         }

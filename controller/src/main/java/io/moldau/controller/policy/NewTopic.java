@@ -1,6 +1,5 @@
 package io.moldau.controller.policy;
 
-import io.moldau.protocol.runtime.Ordered;
 import java.util.List;
 import java.util.Map;
 
@@ -21,7 +20,7 @@ public record NewTopic(
         Map<String, String> configs) {
 
     public NewTopic {
-        assignments = Ordered.copyOf(assignments);
-        configs = Ordered.copyOf(configs);
+        assignments = Map.copyOf(assignments);
+        configs = Map.copyOf(configs);
     }
 }
