@@ -70,6 +70,6 @@ public record ConfigEntity(Kind kind, String name) {
     /** An enum's own hash differs in each JVM, and so would the order of the entities in a simulation. */
     @Override
     public int hashCode() {
-        return 31 * name.hashCode() + kind.ordinal();
+        return 31 * name.hashCode() + kind.path().hashCode();
     }
 }
