@@ -65,11 +65,12 @@ class StoriesTest {
     @ParameterizedTest(name = "broker {0}")
     @ValueSource(ints = {1, 2, 3})
     void otherBrokersLeadWithinASecondOfAKill(int killed) {
-        World world = new World(1);
+        World world = new World(2); // the producer has just backed off several times for the new topic
+
         world.addBrokers(3, Map.of("num.partitions", "3"));
         SimWriter writer = world.writer(ORDERS.topic(), 3, Acks.ALL);
         world.runUntil(() -> writer.acknowledged() > 50, 30_000, "some records");
-        world.runFor(2_000); // the producer's backoff from the creation of the topic ends
+
         int led = IntStream.range(0, 3)
                 .filter(partition -> leaderOf(world, new TopicPartition(ORDERS.topic(), partition))
                                 .id()

@@ -141,6 +141,8 @@ final class MetadataRefresh {
         if (requested) {
             sendWhenAllowed();
         } else {
+            // The next failure begins a new backoff, and does not wait for the rest of this one.
+            notBeforeMs = Math.min(notBeforeMs, clock.monotonicMs() + backoff.delayMs(1));
             attemptsInARow = 0;
             timer = loop.schedule(maxAgeMs, this::request);
         }
