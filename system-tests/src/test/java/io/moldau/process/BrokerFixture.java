@@ -87,6 +87,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         if (!shared) {
             Optional.ofNullable(broker).ifPresent(BrokerProcess::close);
         }
+        Optional.ofNullable(broker).ifPresent(BrokerProcess::assertNoDefect);
     }
 
     public BrokerProcess broker() {

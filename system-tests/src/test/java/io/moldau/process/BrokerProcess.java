@@ -1,5 +1,7 @@
 package io.moldau.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -182,6 +184,15 @@ public final class BrokerProcess implements AutoCloseable {
     /** The output of all processes of this broker. */
     public String output() {
         return process().output();
+    }
+
+    /** Fails if Moldau has logged an unexpected exception and continued, which a client's retry would hide. */
+    public void assertNoDefect() {
+        if (process != null) {
+            assertThat(output().lines().filter(line -> line.contains("a defect of this process")))
+                    .as("defects in " + process.outputFile())
+                    .isEmpty();
+        }
     }
 
     private JavaProcess process() {

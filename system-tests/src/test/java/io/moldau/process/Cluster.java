@@ -176,5 +176,6 @@ public final class Cluster implements AutoCloseable {
         if (zooKeeper != null) {
             zooKeeper.close();
         }
+        brokers.values().forEach(BrokerProcess::assertNoDefect);
     }
 }
