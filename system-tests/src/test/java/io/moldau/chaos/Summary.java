@@ -20,31 +20,26 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Prints a summary of a long test run from Maven's reports: the test classes and their durations, slowest first, their
- * measurements (the lines that begin with the name of the test class), and the failures, with the first line of the
- * message and the seed. It also names what did not run: skipped tests, and classes without a report of this build.
+ * Prints a summary of a long test run from Maven's reports: a line for each test class, slowest first, with its last
+ * measurements (the output that begins with the name of the class). It ends with the failures, their messages and
+ * seeds, and with what did not run: skipped tests, and classes without a report of this build.
  */
 public final class Summary {
 
-    /** A test class without measurements that took less than this is only counted. */
-    private static final double MIN_LISTED_S = 10;
+    /** Of the classes that passed without a measurement, only the slowest have a line. */
+    private static final int SLOWEST = 30;
 
     /** As in protocol/compat/target/surefire-reports/TEST-Name.xml. */
     private static final int REPORT_DEPTH = 5;
 
-    private static final int MOST_LINES = 4;
-    private static final int MOST_CHARACTERS = 160;
+    private static final int MEASURED_CHARACTERS = 150;
+    private static final int MOST_CHARACTERS = 200;
 
     private record Result(
-            String name,
-            double seconds,
-            int tests,
-            List<String> failures,
-            List<String> skipped,
-            List<String> measured) {
+            String name, double seconds, int tests, List<String> failures, List<String> skipped, String measured) {
 
-        boolean isListed() {
-            return seconds >= MIN_LISTED_S || !failures.isEmpty() || !skipped.isEmpty() || !measured.isEmpty();
+        boolean needsAttention() {
+            return !failures.isEmpty() || !skipped.isEmpty();
         }
 
         String verdict() {
@@ -75,7 +70,12 @@ public final class Summary {
                     .toList();
         }
         StringBuilder page = new StringBuilder("\n");
-        results.stream().filter(Result::isListed).forEach(result -> describe(result, page));
+        IntStream.range(0, results.size())
+                .filter(rank -> rank < SLOWEST || !results.get(rank).measured().isEmpty())
+                .mapToObj(results::get)
+                .filter(result -> !result.needsAttention())
+                .forEach(result -> describe(result, page));
+        results.stream().filter(Result::needsAttention).forEach(result -> describe(result, page));
         long failed =
                 results.stream().filter(result -> !result.failures().isEmpty()).count();
         page.append("%d classes with %d tests; %d classes failed, %d tests skipped%n"
@@ -110,8 +110,10 @@ public final class Summary {
     }
 
     private static void describe(Result result, StringBuilder page) {
-        page.append("%-6s %5.0f s  %s%n".formatted(result.verdict(), result.seconds(), result.name()));
-        Stream.of(result.failures(), result.skipped(), result.measured())
+        String head = "%-6s %4.0f s  %-27s %s"
+                .formatted(result.verdict(), result.seconds(), result.name(), result.measured());
+        page.append(shortened(head.strip())).append('\n');
+        Stream.of(result.failures(), result.skipped())
                 .flatMap(List::stream)
                 .distinct()
                 .forEach(line ->
@@ -138,8 +140,7 @@ public final class Summary {
         List<String> failures = new ArrayList<>();
         Stream.of("failure", "error").flatMap(kind -> elements(suite, kind)).forEach(failure -> {
             Element test = (Element) failure.getParentNode();
-            failures.add(test.getAttribute("name") + ": "
-                    + failure.getTextContent().lines().findFirst().orElse(""));
+            failures.add(test.getAttribute("name") + ": " + messageOf(failure));
             measured.stream().filter(line -> line.contains("seed")).forEach(failures::add);
         });
         return new Result(
@@ -148,7 +149,30 @@ public final class Summary {
                 Integer.parseInt(suite.getAttribute("tests")),
                 failures,
                 elements(suite, "skipped").map(Summary::reasonOf).toList(),
-                measured.subList(Math.max(0, measured.size() - MOST_LINES), measured.size()));
+                lastOf(measured));
+    }
+
+    /** The last measurement, and those before it that fit into the same line. */
+    private static String lastOf(List<String> measured) {
+        String line = "";
+        for (int from = measured.size() - 1; from >= 0; from--) {
+            String longer = String.join(" | ", measured.subList(from, measured.size()));
+            if (!line.isEmpty() && longer.length() > MEASURED_CHARACTERS) {
+                break;
+            }
+            line = longer;
+        }
+        return line;
+    }
+
+    /** The message as one line: AssertJ begins its messages with a line break. */
+    private static String messageOf(Element failure) {
+        return failure.getTextContent()
+                .lines()
+                .takeWhile(line -> !line.startsWith("\tat "))
+                .map(String::strip)
+                .collect(Collectors.joining(" "))
+                .replaceFirst("^(\\w+\\.)+", "");
     }
 
     /** A condition gives its reason in an attribute, and an assumption in a stack trace. */

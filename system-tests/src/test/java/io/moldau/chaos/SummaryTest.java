@@ -17,13 +17,13 @@ class SummaryTest {
 
     @Test
     void namesFailuresAndSkippedTests() throws IOException {
-        report("RedIT", "<failure>lost a record</failure>");
+        report("RedIT", "<failure>java.lang.AssertionError:\nlost a record\n\tat Frame</failure>");
         report("AssumingIT", "<skipped>TestAbortedException: Assumption failed: needs root</skipped>");
         report("ConditionalIT", "<skipped message='needs a KDC'/>");
 
         assertThat(Summary.page(root, 0))
                 .contains(
-                        "lost a record",
+                        "it: AssertionError: lost a record\n",
                         "skipped: needs root",
                         "skipped: needs a KDC",
                         "1 classes failed, 2 tests skipped")

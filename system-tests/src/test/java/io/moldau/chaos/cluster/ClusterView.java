@@ -80,7 +80,8 @@ final class ClusterView implements AutoCloseable {
                     e);
         }
         System.out.printf(
-                "%s: %s: %s after %d ms%n", test, partition, seen[0], (System.nanoTime() - start) / 1_000_000);
+                "%s waited for %s: %s after %d ms%n",
+                test, partition, seen[0], (System.nanoTime() - start) / 1_000_000);
     }
 
     /** Waits until every partition of a topic has this many in-sync replicas. */

@@ -49,6 +49,7 @@ class FailoverTimeIT {
     @ParameterizedTest
     @MethodSource(Cluster.STORES)
     void acknowledgementsResumeInTimeAfterALeaderFails(StoreKind store) throws Exception {
+        System.out.println("FailoverTimeIT: -Dmoldau.seed=" + SEED);
         try (Cluster cluster = Cluster.start(store, "FailoverTime", FailoverTimeIT::settings, 1, 2, 3);
                 ClusterView view = new ClusterView("FailoverTimeIT", cluster)) {
             TopicPartition partition = view.create("stall", REPLICAS, Map.of("min.insync.replicas", "2"));
@@ -61,10 +62,11 @@ class FailoverTimeIT {
                 stops.add(stall(cluster, view, partition, traffic, STOP));
             }
             Duration hang = stall(cluster, view, partition, traffic, HANG);
-            System.out.println("FailoverTimeIT: on " + store + ": " + traffic.finish(cluster.bootstrap()));
-            report("kill -9", kills);
-            report("clean stop", stops);
-            report("hung", List.of(hang));
+            System.out.println(traffic.finish(cluster.bootstrap()));
+            System.out.printf(
+                    "FailoverTimeIT: %s: stalls in ms: kill -9 %d, stop %d, hang %d%n",
+                    store, median(kills).toMillis(), median(stops).toMillis(), hang.toMillis());
+            System.out.println("The first two are the medians of " + kills + " and " + stops);
             assertThat(median(kills)).as("median after kill -9").isLessThan(Duration.ofSeconds(1));
             assertThat(median(stops)).as("median of clean stops").isLessThan(Duration.ofMillis(500));
             assertThat(hang).as("stall of a hung leader").isLessThan(HANG_LIMIT);
@@ -95,13 +97,5 @@ class FailoverTimeIT {
 
     private static Duration median(List<Duration> gaps) {
         return gaps.stream().sorted().toList().get(gaps.size() / 2);
-    }
-
-    private static void report(String fault, List<Duration> gaps) {
-        System.out.printf(
-                "FailoverTimeIT: %s: worst gaps between acknowledgements %s ms, median %d ms%n",
-                fault,
-                gaps.stream().map(Duration::toMillis).toList(),
-                median(gaps).toMillis());
     }
 }
