@@ -94,6 +94,7 @@
             <moldau.jvm.options>${light.jvm}</moldau.jvm.options>
             <moldau.kills>${moldau.kills}</moldau.kills>
             <moldau.ends>${moldau.ends}</moldau.ends>
+            <seed.random>${seed.random}</seed.random>
             <logback.configurationFile>logback-clients.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>

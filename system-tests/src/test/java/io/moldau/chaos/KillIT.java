@@ -10,6 +10,7 @@ import io.moldau.chaos.traffic.Writer;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Limits;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class KillIT {
 
     private static final int KILLS = Integer.getInteger("moldau.kills", 2);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final String TOPIC = "killed";
     private static final int PARTITIONS = 3;
     private static final int MAX_RECORDS_BETWEEN_KILLS = 3_000;
@@ -45,7 +46,6 @@ class KillIT {
 
     @Test
     void noAcknowledgedRecordIsLost() throws Exception {
-        System.out.println("KillIT: -Dmoldau.seed=" + SEED);
         Random chance = new Random(SEED);
         createTopic();
         History history = new History();

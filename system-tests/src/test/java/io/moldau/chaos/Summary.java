@@ -131,8 +131,10 @@ public final class Summary {
             throw new IllegalStateException("cannot read " + report, e);
         }
         String name = suite.getAttribute("name").replaceAll(".*\\.", "");
-        List<String> measured = elements(suite, "system-out")
-                .flatMap(output -> output.getTextContent().lines())
+        List<String> output = elements(suite, "system-out")
+                .flatMap(each -> each.getTextContent().lines())
+                .toList();
+        List<String> measured = output.stream()
                 .filter(line -> line.startsWith(name + ": "))
                 .map(line -> line.substring(name.length() + 2))
                 .distinct()
@@ -141,7 +143,7 @@ public final class Summary {
         Stream.of("failure", "error").flatMap(kind -> elements(suite, kind)).forEach(failure -> {
             Element test = (Element) failure.getParentNode();
             failures.add(test.getAttribute("name") + ": " + messageOf(failure));
-            measured.stream().filter(line -> line.contains("seed")).forEach(failures::add);
+            output.stream().filter(line -> line.contains("seed")).forEach(failures::add);
         });
         return new Result(
                 name,

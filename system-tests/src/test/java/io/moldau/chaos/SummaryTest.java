@@ -17,13 +17,16 @@ class SummaryTest {
 
     @Test
     void namesFailuresAndSkippedTests() throws IOException {
-        report("RedIT", "<failure>java.lang.AssertionError:\nlost a record\n\tat Frame</failure>");
+        report(
+                "RedIT",
+                "<failure>java.lang.AssertionError:\nlost a record\n\tat Frame</failure><system-out>-Dseed=7</system-out>");
         report("AssumingIT", "<skipped>TestAbortedException: Assumption failed: needs root</skipped>");
         report("ConditionalIT", "<skipped message='needs a KDC'/>");
 
         assertThat(Summary.page(root, 0))
                 .contains(
                         "it: AssertionError: lost a record\n",
+                        "-Dseed=7",
                         "skipped: needs root",
                         "skipped: needs a KDC",
                         "1 classes failed, 2 tests skipped")

@@ -14,6 +14,7 @@ import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.process.Limits;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.TestSeed;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.security.acl.AclBinding;
 import io.moldau.protocol.security.acl.AclEntry;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kafka's AclAuthorizer and ours on one ZooKeeper: both write random ACLs at the same time, each reads what the other
- * wrote, and both answer random questions alike. {@code -Dacl.seed} repeats the ACLs and questions of a run.
+ * wrote, and both answer random questions alike. {@code -Dseed} repeats the ACLs and questions of a run.
  */
 @Tag("chaos")
 class AuthorizerOracleIT {
@@ -57,14 +58,13 @@ class AuthorizerOracleIT {
     private static final List<String> PRINCIPALS =
             List.of("User:root", "User:a", "User:A", "User:CN=\"\u00e4\",O=b:c", "User:*", "Group:a", "Group:*");
 
-    private final long seed = Long.getLong("acl.seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final Set<AclBinding> model = new LinkedHashSet<>();
 
     @ParameterizedTest(name = "allow.everyone.if.no.acl.found={0}")
     @ValueSource(booleans = {false, true})
     void decidesAsKafkaDoes(boolean open, @TempDir Path directory) throws Exception {
-        System.out.println("-Dacl.seed=" + seed);
         try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, 0, false);
                 NettyLoopGroup loops = new NettyLoopGroup("acl", 1, (where, cause) -> cause.printStackTrace());
                 ZkMetadataStore store = new ZkMetadataStore(

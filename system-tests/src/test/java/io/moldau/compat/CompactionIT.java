@@ -9,6 +9,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.KafkaDumpLog;
 import io.moldau.process.Limits;
 import io.moldau.process.ZooKeeperProcess;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("chaos")
 class CompactionIT {
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int KILLS = Integer.getInteger("moldau.kills", 10);
 
     private final Random chance = new Random(SEED);
@@ -46,7 +47,6 @@ class CompactionIT {
 
     @Test
     void theLastRecordOfEachKeyStaysAndTombstonesAreDeleted() throws Exception {
-        System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT");
         try (BrokerProcess broker = withBusyCleaner(new BrokerProcess(BrokerKind.underTest(), directory))
                 .start()) {
@@ -71,7 +71,6 @@ class CompactionIT {
 
     @Test
     void kill9DuringCompactionLosesNoKey() throws Exception {
-        System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT-kills");
         try (BrokerProcess broker = withBusyCleaner(new BrokerProcess(BrokerKind.underTest(), directory))
                 .withQuickRestarts()
@@ -102,7 +101,6 @@ class CompactionIT {
 
     @Test
     void eachReplicaCompactsItsLog() throws Exception {
-        System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         try (Cluster cluster = Cluster.start("CompactionIT-replicas", CompactionIT::withBusyCleaner, 1, 2, 3);
                 Admin admin = cluster.admin()) {
             topic.create(admin, (short) 3);
@@ -119,7 +117,6 @@ class CompactionIT {
 
     @Test
     void aLogThatKafkaCompactedMovesToTheBrokerUnderTestAndBack() throws Exception {
-        System.out.println("CompactionIT: -Dmoldau.seed=" + SEED);
         Path directory = BrokerFixture.freshDirectory("CompactionIT-successor");
         try (ZooKeeperProcess zooKeeper = ZooKeeperProcess.start(directory);
                 BrokerProcess kafka = sharing(BrokerKind.KAFKA, directory, "kafka", zooKeeper);

@@ -28,7 +28,8 @@ public interface Program extends AutoCloseable {
     /** The output so far, of this program and of earlier ones with the same file. */
     default String output() {
         try {
-            return Files.readString(outputFile(), StandardCharsets.UTF_8);
+            // Unlike Files.readString this accepts a letter that the program has half written.
+            return new String(Files.readAllBytes(outputFile()), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

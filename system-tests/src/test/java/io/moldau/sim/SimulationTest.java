@@ -50,7 +50,7 @@ class SimulationTest {
         }
     }
 
-    private static Simulation simulation(long seed) {
+    static Simulation simulation(long seed) {
         Simulation simulation = new Simulation(seed, MAX_FAULTS);
         return seed % ONE_QUORUM_IN == 0 ? simulation.onQuorum() : simulation;
     }
@@ -62,6 +62,7 @@ class SimulationTest {
         long endNs = startNs + TimeUnit.MINUTES.toNanos(MINUTES);
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         AtomicLong next = new AtomicLong(FROM);
+        AtomicLong events = new AtomicLong();
         AtomicInteger stranded = new AtomicInteger();
         Queue<FailedRunException> failed = new ConcurrentLinkedQueue<>();
         List<Future<Integer>> results = new ArrayList<>();
@@ -79,6 +80,7 @@ class SimulationTest {
                         System.out.println("SimulationTest: " + e.summary());
                     }
                     stranded.addAndGet(simulation.isStranded() ? 1 : 0);
+                    events.addAndGet(simulation.world().timeline().steps());
                     runs++;
                 }
                 return runs;
@@ -91,9 +93,9 @@ class SimulationTest {
         }
         double minutes = (System.nanoTime() - startNs) / 60e9;
         System.out.printf(
-                "SimulationTest: %d seeds from %d on, %.0f per minute, %d ms of CPU each;"
+                "SimulationTest: %d seeds from %d on, %d events,  %.0f per minute, %d ms of CPU each;"
                         + " %d runs ended early: the whole ISR of a partition had lost writes%n",
-                runs, FROM, runs / minutes, cpuMs() / runs, stranded.get());
+                runs, FROM, events.get(), runs / minutes, cpuMs() / runs, stranded.get());
         if (!failed.isEmpty()) {
             throw failed.element();
         }

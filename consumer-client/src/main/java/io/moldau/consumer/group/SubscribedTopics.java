@@ -132,7 +132,7 @@ final class SubscribedTopics {
                     .filter(topic -> !(excludeInternal && topic.internal()))
                     .map(ClusterMetadata.Topic::name)
                     .filter(matching::includes)
-                    .collect(Collectors.toUnmodifiableSet()));
+                    .collect(Collectors.collectingAndThen(Collectors.toList(), Ordered::copyOf)));
             listLater(matching, maxAgeMs, 1);
         }
     }

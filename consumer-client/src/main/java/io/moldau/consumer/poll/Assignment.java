@@ -183,6 +183,6 @@ public final class Assignment {
         return positions.values().stream()
                 .filter(PartitionPosition::isPaused)
                 .map(PartitionPosition::name)
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.collectingAndThen(Collectors.toList(), Ordered::copyOf));
     }
 }

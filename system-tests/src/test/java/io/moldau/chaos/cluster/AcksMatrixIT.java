@@ -12,6 +12,7 @@ import io.moldau.chaos.traffic.Writer;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AcksMatrixIT {
 
     private static final int RUNS = Integer.getInteger("moldau.runs", 3);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int RECORDS_PER_SECOND = 1_000;
     private static final long PAUSE_MS = 700;
 
@@ -98,7 +99,7 @@ class AcksMatrixIT {
     @ParameterizedTest
     @MethodSource(Cluster.STORES)
     void eachAcksSettingKeepsItsGuarantee(StoreKind store) throws Exception {
-        System.out.println("AcksMatrixIT: -Dmoldau.seed=" + SEED + ", " + RUNS + " runs on " + store);
+        System.out.println("AcksMatrixIT: " + RUNS + " runs on " + store);
         try (Cluster cluster = Cluster.start(store, "AcksMatrix", AcksMatrixIT::settings, 1, 2, 3);
                 ClusterView view = new ClusterView("AcksMatrixIT", cluster)) {
             Map<String, Row> rows = oneRun(cluster, view, 0);

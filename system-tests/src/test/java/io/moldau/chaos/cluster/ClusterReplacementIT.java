@@ -8,6 +8,7 @@ import io.moldau.chaos.traffic.TransactionalWriter.Outcome;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class ClusterReplacementIT {
     private static final int WRITERS = 3;
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final Duration PAUSE = Duration.ofMillis(Long.getLong("moldau.pause.ms", 20));
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     private final Cluster cluster = Cluster.start("Replacement", ClusterReplacementIT::settings);
     private final List<TransactionalWriter> writers = new ArrayList<>();

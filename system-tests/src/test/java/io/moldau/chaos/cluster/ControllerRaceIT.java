@@ -12,6 +12,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.ControllerView;
 import io.moldau.process.LoggedController;
 import io.moldau.process.ZooKeeperView;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource(Cluster.STORES)
 class ControllerRaceIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int TOPICS = Integer.getInteger("moldau.topics", 300);
     private static final int BATCH = 25;
     private static final Set<Integer> ALL = Set.of(1, 2, 3);

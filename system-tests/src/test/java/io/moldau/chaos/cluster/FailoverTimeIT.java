@@ -6,6 +6,7 @@ import io.moldau.chaos.traffic.Traffic;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.protocol.runtime.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FailoverTimeIT {
 
     private static final int RUNS = Integer.getInteger("moldau.runs", 3);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int RECORDS_PER_SECOND = 2_000;
     private static final int SESSION_MS = 6_000;
 
@@ -49,7 +50,6 @@ class FailoverTimeIT {
     @ParameterizedTest
     @MethodSource(Cluster.STORES)
     void acknowledgementsResumeInTimeAfterALeaderFails(StoreKind store) throws Exception {
-        System.out.println("FailoverTimeIT: -Dmoldau.seed=" + SEED);
         try (Cluster cluster = Cluster.start(store, "FailoverTime", FailoverTimeIT::settings, 1, 2, 3);
                 ClusterView view = new ClusterView("FailoverTimeIT", cluster)) {
             TopicPartition partition = view.create("stall", REPLICAS, Map.of("min.insync.replicas", "2"));

@@ -9,6 +9,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.HostNetwork;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("chaos")
 class InvariantsIT {
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("moldau.minutes", 2));
     private static final List<Integer> BROKERS = List.of(11, 12, 13);
     private static final String TOPIC = "orders";
@@ -94,7 +95,7 @@ class InvariantsIT {
         }
         consuming = false;
         members.forEach(CompletableFuture::join);
-        System.out.printf("InvariantsIT: seed %d, %s; %s%n", SEED, faults, traffic.finish(cluster.bootstrap()));
+        System.out.printf("InvariantsIT: %s; %s%n", faults, traffic.finish(cluster.bootstrap()));
         assertThat(cluster.grep("is violated")).as("seed %d", SEED).isEmpty();
         assertThat(cluster.grep("the evaluation of the rules failed")).isEmpty();
 

@@ -9,6 +9,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LivenessIT {
 
     private static final int RESTARTS = Integer.getInteger("moldau.restarts", 6);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
 
     @Test

@@ -4,6 +4,7 @@ import io.moldau.chaos.traffic.Traffic;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.ZooKeeperView;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("chaos")
 class MachineCrashIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int CRASHED = 1;
     private static final int KILLED = 2;
     private static final int OTHER = 3;

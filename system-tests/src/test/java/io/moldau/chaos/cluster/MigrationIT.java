@@ -12,6 +12,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;
 import io.moldau.process.ZooKeeperView;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code moldau migrate} with real processes. */
 class MigrationIT {
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final int PARTITIONS = 6;
     private static final String TOPIC = "orders";

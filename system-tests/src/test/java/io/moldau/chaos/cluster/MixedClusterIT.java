@@ -7,6 +7,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.ZooKeeperView;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("chaos")
 class MixedClusterIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int KAFKA = 3;
     private static final Set<Integer> ALL = Set.of(1, 2, KAFKA);
     private static final int RECORDS_PER_SECOND = 300;

@@ -9,6 +9,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.HostNetwork;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource(Cluster.STORES)
 class NetworkPartitionIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final List<Integer> REPLICAS = List.of(11, 12, 13);
     private static final Set<Integer> ALL = Set.copyOf(REPLICAS);
     private static final int RECORDS_PER_SECOND = 500;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.traffic.Traffic;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.process.Cluster;
+import io.moldau.protocol.runtime.TestSeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RollingLeaderFailureIT {
 
     private static final int RECORDS_PER_SECOND = 2_000;
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     @ParameterizedTest
     @MethodSource(Cluster.STORES)

@@ -19,6 +19,7 @@ import io.moldau.process.MetadataProbe;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.runtime.TestSeed;
 import io.moldau.protocol.security.TestAuthority;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -83,7 +84,7 @@ class SecuredReplacementIT {
     private static final List<String> TOPICS = List.of("load.password", "load.token");
     private static final int PARTITIONS = 3;
     private static final int QUOTA_BYTES_PER_S = 1_000;
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     private final SecuredListeners listeners = new SecuredListeners();
     private final Cluster cluster = Cluster.start(NAME, broker -> {});

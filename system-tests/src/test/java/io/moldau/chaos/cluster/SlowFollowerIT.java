@@ -6,6 +6,7 @@ import io.moldau.chaos.history.History;
 import io.moldau.chaos.traffic.Writer;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.protocol.runtime.TestSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("timed")
 class SlowFollowerIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int SLOW = 3;
     private static final int WRITERS = 4;
     private static final int HEAD_START = 10_000;

@@ -12,6 +12,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class TransactionVersionIT {
 
     private static final int KAFKA = 3;
     private static final String WRITER = "writer";
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int SOME = 10;
 
     private final Cluster cluster = Cluster.start("TransactionVersion", TransactionVersionIT::settings, 1, 2);

@@ -11,6 +11,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.Cluster;
 import io.moldau.process.TcpLink;
 import io.moldau.process.ZooKeeperView;
+import io.moldau.protocol.runtime.TestSeed;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("timed")
 class ZooKeeperFaultIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int DOWN_S = Integer.getInteger("moldau.zookeeper.down.s", 15);
     private static final int SESSION_MS = 3_000;
     private static final int RECORDS_PER_SECOND = 500;

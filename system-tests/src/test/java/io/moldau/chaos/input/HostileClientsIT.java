@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
+import io.moldau.protocol.runtime.TestSeed;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.transport.Transport;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("timed")
 class HostileClientsIT {
 
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final Duration UNDISTURBED = Duration.ofSeconds(20);
     private static final Duration HOSTILE = Duration.ofMinutes(Long.getLong("moldau.hostile.minutes", 1));
 
@@ -94,9 +95,8 @@ class HostileClientsIT {
             long heapBytes = LiveHeap.bytes(BROKER.broker().pid());
             loops.close(); // from here on this thread may read the clients' counts
             System.out.printf(
-                    "HostileClientsIT: seed %d: %d hostile requests in %s; p99 of a correct producer"
+                    "HostileClientsIT: %d hostile requests in %s; p99 of a correct producer"
                             + " %.1f ms, before %.1f, cold %.1f; live heap %d MB, resident %d MB%n",
-                    SEED,
                     clients.stream().mapToLong(HostileClient::sent).sum(),
                     COMPILING.plus(HOSTILE),
                     besideNs / 1e6,

@@ -9,6 +9,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.Host;
 import io.moldau.process.HostNetwork;
 import io.moldau.process.LoopVolume;
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("chaos")
 @EnabledIfSystemProperty(named = "moldau.broker.under.test", matches = "moldau")
 class LinearizabilityIT {
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int FAILURES = Integer.getInteger("moldau.failures", 8);
     private static final int[] VOTERS = {11, 12, 13};
     private static final int CLIENTS = 4;
@@ -46,11 +46,6 @@ class LinearizabilityIT {
     }
 
     private final RandomGenerator chance = new SplittableRandom(SEED);
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("LinearizabilityIT: -Dmoldau.seed=" + SEED);
-    }
 
     @Test
     void underKillsPausesAndNetworkPartitions() {

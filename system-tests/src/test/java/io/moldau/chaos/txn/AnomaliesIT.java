@@ -9,6 +9,7 @@ import io.moldau.process.Cluster;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
+import io.moldau.protocol.runtime.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,7 @@ class AnomaliesIT {
     private static final List<TopicPartition> ALL =
             IntStream.range(0, 3).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
     private static final int KILLS = Integer.getInteger("moldau.failures", 6);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     /** How many more transactions of each producer make a step. */
     private static final int SOME = 20;

@@ -10,6 +10,7 @@ import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
 import io.moldau.process.Log4j;
 import io.moldau.process.NativeCommand;
+import io.moldau.protocol.runtime.TestSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class CopierIT {
 
     private static final int RECORDS = Integer.getInteger("moldau.records", 200_000);
     private static final int KILLS = Integer.getInteger("moldau.failures", 8);
-    private static final long SEED = Long.getLong("moldau.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final String SOURCE = "source";
     private static final String COPY = "copy";
     private static final int PARTITIONS = 6;
@@ -79,7 +80,6 @@ class CopierIT {
 
     @Test
     void eachRecordIsCopiedOnceWhileCopiersAndBrokersDie() throws Exception {
-        System.out.println("CopierIT: -Dmoldau.seed=" + SEED);
         SplittableRandom random = new SplittableRandom(SEED);
         fill();
         starts.add(() -> start("3.9.2"));

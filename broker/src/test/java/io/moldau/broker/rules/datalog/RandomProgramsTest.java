@@ -2,6 +2,7 @@ package io.moldau.broker.rules.datalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.protocol.runtime.TestSeed;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random programs under random changes: after each change, the incremental evaluation, an evaluation from scratch and
- * H2 have the same rows. {@code -Drules.seed=N} begins with the case that a failure names.
+ * H2 have the same rows. {@code -Dseed=N} begins with the case that a failure names.
  */
 class RandomProgramsTest {
     private static final Budget UNLIMITED =
@@ -27,13 +28,13 @@ class RandomProgramsTest {
 
     @Test
     void aFewCasesAgree() throws SQLException {
-        compare(Long.getLong("rules.seed", 0), 25);
+        compare(Long.getLong("seed", 0), 25);
     }
 
     @Test
     @Tag("chaos")
     void tenThousandCasesAgree() throws SQLException {
-        compare(Long.getLong("rules.seed", new Random().nextLong()), Integer.getInteger("rules.cases", 10_000));
+        compare(TestSeed.get(), Integer.getInteger("rules.cases", 10_000));
     }
 
     private void compare(long firstSeed, int cases) throws SQLException {
@@ -74,7 +75,7 @@ class RandomProgramsTest {
 
             Map<String, List<Tuple>> derived = rows(incremental);
             assertThat(derived)
-                    .as("-Drules.seed=%d, step %d%n%s%n%s", seed, step, generated.datalog(), inputs)
+                    .as("-Dseed=%d, step %d%n%s%n%s", seed, step, generated.datalog(), inputs)
                     .isEqualTo(rows(fromScratch))
                     .isEqualTo(oracle.derive(generated, inputs));
             evaluationsThatChangedRows += derived.equals(before) ? 0 : 1;

@@ -29,7 +29,6 @@ class BatchValidatorTest {
     @EnumSource
     void acceptsBatchesOfKafkasProducer(CompressionType type) {
         long seed = TestSeed.get();
-        System.out.println("BatchValidatorTest -Dseed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             ByteBuffer bytes = KafkaOracle.write(type, KafkaOracle.randomRecords(random, 1 + random.nextInt(100)));

@@ -60,7 +60,6 @@ class CodecBadInputTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void flippedBitsCauseOnlyInvalidBatchExceptions(CompressionType type) {
         long seed = TestSeed.get();
-        System.out.println("CodecBadInputTest -Dseed=" + seed);
         Random random = new Random(seed);
         byte[] packed = compress(type, sample(5_000));
         for (int round = 0; round < 3_000; round++) {

@@ -12,7 +12,6 @@ import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,11 +23,6 @@ class RecordRoundTripTest {
 
     private final Random random = new Random(SEED);
     private final Codecs codecs = new Codecs();
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("RecordRoundTripTest -Dseed=" + SEED);
-    }
 
     @ParameterizedTest
     @EnumSource
