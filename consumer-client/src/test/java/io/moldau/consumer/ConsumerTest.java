@@ -489,7 +489,9 @@ class ConsumerTest {
     @Test
     void readCommittedSkipsAbortedTransactions() {
         FakeCluster.Log log = cluster.log(0);
-        log.add(Batches.transactional(Batches.batch(0, 3, CompressionType.NONE, 9)), 0, 3);
+        // The first batch ends at the offset at which the transaction begins.
+        log.add(Batches.transactional(Batches.batch(0, 1, CompressionType.NONE, 9)), 0, 1);
+        log.add(Batches.transactional(Batches.batch(1, 2, CompressionType.NONE, 9)), 1, 3);
         log.add(Batches.batch(3, 2), 3, 5);
         log.add(Batches.abortMarker(5, 9), 5, 6);
         log.add(Batches.transactional(Batches.batch(6, 2, CompressionType.NONE, 9)), 6, 8);

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A seed has the same events in another JVM, where hashes of identities and the order of {@code Set.of} differ. Otherwise
- * the fixed seeds of every build could fail by chance, and a failure could not be repeated.
+ * A seed has the same events in another JVM, where hashes of identities and the order of {@code Set.of} differ.
+ * Otherwise the fixed seeds of every build could fail by chance, and a failure could not be repeated.
  */
 @Tag("chaos")
 class RepeatedSeedsIT {

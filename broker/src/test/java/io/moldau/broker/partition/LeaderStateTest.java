@@ -157,6 +157,17 @@ class LeaderStateTest {
         assertThat(inSync()).isEqualTo(REPLICAS);
     }
 
+    /** The controller may have added it already, and may then elect it (KIP-497). */
+    @Test
+    void aProposedMemberCountsEvenIfItDies() {
+        lead(0, BROKER);
+        fetch(TWO, 0);
+        fixture.dead.add(TWO);
+
+        assertThat(append(ALL)).isEmpty();
+        assertThat(highWatermark()).isZero();
+    }
+
     @Test
     void aReplicaCountsUntilTheControllerHasRemovedItFromTheIsr() {
         lead(0, BROKER, TWO, THREE);

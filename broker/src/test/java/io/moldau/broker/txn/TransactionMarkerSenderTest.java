@@ -3,6 +3,7 @@ package io.moldau.broker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.TransactionMarker;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -46,8 +47,9 @@ class TransactionMarkerSenderTest {
     private final MetadataCache metadata = new MetadataCache(controllerLoop);
     private final List<Long> written = new ArrayList<>();
     private boolean isObsolete;
+    private boolean hasMetadata = true;
     private final TransactionMarkerSender sender = new TransactionMarkerSender(
-            metadata::image,
+            () -> hasMetadata ? metadata.image() : MetadataImage.EMPTY,
             "PLAINTEXT",
             new Dialer(
                     transport,
@@ -189,6 +191,19 @@ class TransactionMarkerSenderTest {
         transport.unplug(brokers.get(0).port());
         lead(1, 1);
         scheduler.advance(TIMEOUT_MS);
+        assertThat(written).containsExactly(1L);
+    }
+
+    @Test
+    void aBrokerWithoutMetadataTakesNoPartitionForDeleted() {
+        hasMetadata = false;
+        commit(1, 0);
+        scheduler.advance(TIMEOUT_MS);
+        assertThat(written).isEmpty();
+
+        hasMetadata = true;
+        scheduler.advance(TIMEOUT_MS);
+        assertThat(received(0)).containsExactly(List.of(1L));
         assertThat(written).containsExactly(1L);
     }
 

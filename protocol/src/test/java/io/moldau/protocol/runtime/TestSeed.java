@@ -7,8 +7,8 @@ public final class TestSeed {
     private TestSeed() {}
 
     /**
-     * The property {@code seed}; without it a new seed with {@code -Pchaos}, and otherwise always the same. Prints a new
-     * seed at once, so that the report of a failed test has it.
+     * The property {@code seed}; without it a new seed with {@code -Pchaos}, and otherwise always the same. Prints a
+     * new seed at once, so that the report of a failed test has it.
      */
     public static long get() {
         if (!Boolean.getBoolean("seed.random")) {
