@@ -35,6 +35,20 @@ class LeaderEpochsTest {
     }
 
     @Test
+    void anEpochThatEndsAtTheStartOfTheLogIsRemoved() {
+        epochs.truncateFromStart(20);
+
+        assertThat(epochs.entries()).containsExactly(new EpochStart(4, 20), new EpochStart(5, 30));
+    }
+
+    @Test
+    void clearRemovesEveryEpoch() {
+        assertThat(epochs.clear()).isTrue();
+        assertThat(epochs.entries()).isEmpty();
+        assertThat(epochs.clear()).isFalse();
+    }
+
+    @Test
     void addsOnlyNewerEpochs() {
         assertThat(epochs.assign(5, 35)).isFalse();
         assertThat(epochs.assign(3, 35)).isFalse();

@@ -39,6 +39,12 @@ class RetentionTest {
     }
 
     @Test
+    void deletesDownToExactlyTheLimit() {
+        assertThat(round(true, -1, 200, 0, 100, 300).decide(10, 100, 0, 0)).isEqualTo(Reason.TOO_LARGE);
+        assertThat(round(true, -1, 0, 0, 100, 100).decide(10, 100, 0, 0)).isEqualTo(Reason.TOO_LARGE);
+    }
+
+    @Test
     void keepsSegmentsThatReachBeyondTheHighWatermark() {
         Retention round = round(true, 0, 0, 0, 19, 300);
         assertThat(round.decide(19, 100, 0, 0).isDeletable()).isTrue();

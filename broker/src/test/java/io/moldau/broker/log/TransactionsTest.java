@@ -324,6 +324,18 @@ class TransactionsTest {
     }
 
     @Test
+    void aTruncatedTransactionHoldsNothingBack() {
+        Log log = withOneAbortedAndOneOpen();
+
+        fixture.run(() -> log.truncateTo(1, fixture.nowMs()));
+        write(log, Batches.of(5, 1_000));
+        replicateAll(log);
+
+        assertThat(stable(log)).isEqualTo(6);
+        assertThat(aborted(log, 0)).isEmpty();
+    }
+
+    @Test
     void aTruncationRebuildsADamagedIndex() {
         Log log = open();
         for (int i = 0; i < 5; i++) {

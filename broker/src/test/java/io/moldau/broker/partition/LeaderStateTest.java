@@ -12,6 +12,7 @@ import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Role.Leader;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -197,6 +198,21 @@ class LeaderStateTest {
         lead(1, BROKER, TWO);
         fetch(TWO, 1);
         assertThat(error(reply)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aDeletionOfRecordsDoesNotWaitForADeadReplica() {
+        fixture.dead.addAll(List.of(TWO, THREE));
+        lead(0, BROKER);
+        append(1);
+        List<ErrorCode> replies = new ArrayList<>();
+
+        fixture.on(ZERO, shard -> {
+            shard.require(ZERO).deleteRecordsBefore(1, TIMEOUT_MS, (error, start) -> replies.add(error));
+            return true;
+        });
+
+        assertThat(replies).containsExactly(ErrorCode.NONE);
     }
 
     // Who is in sync

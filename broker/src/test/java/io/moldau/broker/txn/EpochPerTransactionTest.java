@@ -67,6 +67,17 @@ class EpochPerTransactionTest {
     }
 
     @Test
+    void aRepeatedAbortSucceedsAndDoesNotBecomeACommit() {
+        scene.add(producer, ZERO);
+        TransactionalProducer second = end(producer, false);
+        scene.writeMarkers();
+
+        assertThat(end(producer, false)).isEqualTo(second);
+        assertThat(refusal(producer, true)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(refusal(second, true)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+    }
+
+    @Test
     void anEndThatIsRepeatedHasTheSameAnswer() {
         scene.add(producer, ZERO);
         TransactionalProducer second = end(producer, true);

@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.txn.TransactionScene.Sent;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -278,6 +280,53 @@ class TransactionCoordinatorTest {
                     .extracting(InitProducerIdResult::error)
                     .isEqualTo(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
         }
+    }
+
+    @Test
+    void theLongestTimeoutIsAccepted() {
+        assertThat(scene.<InitProducerIdResult>call(
+                        reply -> scene.coordinator.initProducerId(ID, scene.config.maxTimeoutMs(), null, reply)))
+                .extracting(InitProducerIdResult::error)
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void oneRequestWaitsForAProducerIdAndFailsWithItsCoordinator() {
+        List<Runnable> delayed = new ArrayList<>();
+        scene.producerIdReplies = delayed::add;
+        List<ErrorCode> replies = new ArrayList<>();
+        Runnable request =
+                () -> scene.coordinator.initProducerId("new", TIMEOUT_MS, null, result -> replies.add(result.error()));
+
+        scene.loop.call(request);
+        scene.loop.call(request);
+        scene.failOver();
+        delayed.forEach(scene.loop::call);
+
+        assertThat(replies).containsExactly(ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void eachPartitionIsVerifiedOnItsOwn() {
+        scene.add(producer, ZERO);
+
+        assertThat(scene.<Map<TopicPartition, ErrorCode>>call(
+                        reply -> scene.coordinator.verifyPartitions(ID, producer, Set.of(ZERO, ONE), reply)))
+                .isEqualTo(Map.of(ZERO, ErrorCode.NONE, ONE, ErrorCode.TRANSACTION_ABORTABLE));
+        scene.journal.refuse(ErrorCode.NOT_COORDINATOR);
+        assertThat(scene.verify(producer, ONE)).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    }
+
+    /** Otherwise its records would follow the marker, in a transaction that never ends. */
+    @Test
+    void aPartitionOfTheEndingTransactionIsNotInTheNext() {
+        scene.add(producer, ZERO);
+        scene.end(producer, true);
+
+        assertThat(scene.add(producer, ZERO)).isNull();
+        scene.writeMarkers();
+
+        assertThat(scene.verify(producer, ZERO)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,12 @@ final class TransactionScene {
     /** Whether producer ids can be had. */
     boolean hasProducerIds = true;
 
+    /** Runs the reply with a producer id; a test may keep it for later. */
+    Executor producerIdReplies = Runnable::run;
+
     private void takeProducerId(Consumer<OptionalLong> taken) {
-        taken.accept(hasProducerIds ? OptionalLong.of(nextProducerId++) : OptionalLong.empty());
+        producerIdReplies.execute(
+                () -> taken.accept(hasProducerIds ? OptionalLong.of(nextProducerId++) : OptionalLong.empty()));
     }
 
     private TransactionCoordinator begin() {
