@@ -156,8 +156,7 @@ final class Simulation {
             world.invariants().expect(TransactionCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);
         }
         if (!variant.orders().isEmpty()) {
-            world.operator().createTopic(TOPIC, PARTITIONS, variant.orders());
-            world.runUntil(() -> world.operator().isDone(), START_LIMIT_MS, TOPIC + " is created");
+            create(TOPIC);
         }
         writers.add(world.writer(TOPIC, PARTITIONS, Acks.ALL)
                 .upTo(variant.largestBytes())
@@ -172,6 +171,12 @@ final class Simulation {
         await(() -> writers.get(0).acknowledged() > 0, START_LIMIT_MS, "a first record is written");
     }
 
+    /** Waits for the topic: otherwise a client may create it first, with the brokers' short retention. */
+    private void create(String topic) {
+        world.operator().createTopic(topic, PARTITIONS, variant.orders());
+        await(() -> world.operator().isDone(), START_LIMIT_MS, topic + " is created");
+    }
+
     private SimReader reader() {
         return world.reader(TOPIC, PARTITIONS, variant.reader(), ReadRules.Gaps.NONE, world::note);
     }
@@ -184,7 +189,7 @@ final class Simulation {
                                 world.member(GROUP, TOPIC, consumption).restless()));
             case CHANGING_TOPIC -> changing = new ChangingTopic(world, variant.changingReplicas(), variant.changing());
             case TRANSACTIONS -> {
-                world.operator().createTopic(TRANSACTIONS_TOPIC, PARTITIONS, variant.orders());
+                create(TRANSACTIONS_TOPIC);
                 transactions = world.transactions(TRANSACTIONS_TOPIC, PARTITIONS);
                 committed = world.committedReader(TRANSACTIONS_TOPIC, PARTITIONS);
             }
