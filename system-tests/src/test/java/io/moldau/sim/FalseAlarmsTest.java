@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.Traced;
 import java.util.Collections;
@@ -58,14 +59,21 @@ class FalseAlarmsTest {
         assertThat(samples).isGreaterThan(seeds);
     }
 
-    /** The true violations that disk faults leave: a second copy of a log, or one that its broker has set aside. */
+    /**
+     * The true violations that faults leave: a second copy of a log, one that its broker has set aside, or one whose
+     * topic was reassigned and deleted while its broker was down.
+     */
     private static Set<String> strayDirectories(World world) {
         Set<String> violations = new HashSet<>();
+        List<String> partitions = world.store().inSync().keySet().stream()
+                .map(TopicPartition::toString)
+                .toList();
         for (SimNode broker : world.brokers()) {
             for (SimDisk disk : broker.disks()) {
                 for (String path : disk.paths()) {
                     String name = path.split("/", -1)[0];
                     if (name.endsWith("-stray")
+                            || (name.matches(".+-\\d+") && !partitions.contains(name))
                             || broker.disks().stream()
                                             .filter(each -> each.isDirectory(name))
                                             .count()
