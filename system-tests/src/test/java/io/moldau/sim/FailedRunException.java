@@ -16,7 +16,7 @@ public final class FailedRunException extends RuntimeException {
         super(
                 """
                 seed %d failed after %d events: %s
-                repeat it: mvn -pl system-tests -am verify -Dtest=%s -Dsim.seed=%d
+                repeat it: mvn -pl system-tests -am test -Dsurefire.failIfNoSpecifiedTests=false -Dtest=%s -Dsim.seed=%d
                 settings and schedule:
                 %s
                 last events:
