@@ -159,9 +159,11 @@ class ControllerRaceIT {
                 .as("the same request with the present controller's id and epoch")
                 .isEqualTo(NONE);
         cluster.broker(first).resume();
+        // Until it hears of its successor, it also describes the partition as it was before the pause.
+        ClusterView.await(
+                "the former controller rejects its epoch",
+                () -> FormerController.sendLeaderAndIsr(cluster.broker(first), first, epoch) == STALE_CONTROLLER_EPOCH);
         view.awaitState(partition, rest, ALL);
-        assertThat(FormerController.sendLeaderAndIsr(cluster.broker(first), first, epoch))
-                .isEqualTo(STALE_CONTROLLER_EPOCH);
         for (String name : stored.topics()) {
             if (name.startsWith("raced-")) {
                 awaitComplete(name);
