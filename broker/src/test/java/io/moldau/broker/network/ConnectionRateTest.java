@@ -8,15 +8,18 @@ import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.transport.LeakGuard;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Quotas and the limits on new connections, on real sockets. The broker's clock stands still, so no token returns. */
+@ExtendWith(LeakGuard.class)
 class ConnectionRateTest {
 
     private static TestBroker broker(Map<String, String> settings) {
@@ -105,6 +108,7 @@ class ConnectionRateTest {
             }
             RawClient.await(() -> handled.get() > 0 && broker.server().connectionCount() == 0);
             assertThat(handled).hasValue(requests);
+            RawClient.await(() -> broker.server().requestMemoryBytes() == 0);
         }
     }
 
