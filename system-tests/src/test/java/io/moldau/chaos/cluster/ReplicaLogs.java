@@ -2,13 +2,16 @@ package io.moldau.chaos.cluster;
 
 import io.moldau.process.Cluster;
 import io.moldau.process.KafkaDumpLog;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,17 +28,17 @@ final class ReplicaLogs {
      *
      * @return the size of the logs in bytes
      */
-    static int awaitEqual(Cluster cluster, TopicPartition partition, List<Integer> replicas) {
-        int[] size = new int[1];
+    static long awaitEqual(Cluster cluster, TopicPartition partition, List<Integer> replicas) {
+        long[] size = new long[1];
         ClusterView.await("equal logs of " + partition, () -> {
-            byte[] first = read(cluster, replicas.get(0), partition);
+            Content first = read(cluster, replicas.get(0), partition);
             for (int replica : replicas) {
-                if (!Arrays.equals(first, read(cluster, replica, partition))) {
+                if (!first.equals(read(cluster, replica, partition))) {
                     return false;
                 }
             }
-            size[0] = first.length;
-            return first.length > 0;
+            size[0] = first.bytes();
+            return first.bytes() > 0;
         });
         return size[0];
     }
@@ -67,12 +70,18 @@ final class ReplicaLogs {
                 .toList();
     }
 
-    private static byte[] read(Cluster cluster, int broker, TopicPartition partition) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    /** Stands for the bytes of a log, which after a slow run do not fit into the heap. */
+    private record Content(long bytes, String digest) {}
+
+    private static Content read(Cluster cluster, int broker, TopicPartition partition)
+            throws IOException, NoSuchAlgorithmException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        OutputStream digesting = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+        long bytes = 0;
         for (Path segment : segments(cluster, broker, partition)) {
-            bytes.write(Files.readAllBytes(segment));
+            bytes += Files.copy(segment, digesting);
         }
-        return bytes.toByteArray();
+        return new Content(bytes, HexFormat.of().formatHex(digest.digest()));
     }
 
     private static Set<Path> segments(Cluster cluster, int broker, TopicPartition partition) throws IOException {
