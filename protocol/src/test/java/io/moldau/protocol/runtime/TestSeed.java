@@ -1,6 +1,6 @@
 package io.moldau.protocol.runtime;
 
-/** The seed of a randomised test . */
+/** The seed of a randomised test. */
 public final class TestSeed {
     private static final long FIXED = 1;
 
