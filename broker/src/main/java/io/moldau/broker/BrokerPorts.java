@@ -5,6 +5,7 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.query.SqlEngine;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Consensus;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param heapBytes the memory the broker may use
  * @param exit ends the process at once, for the given reason: the broker can no longer do any useful work
  * @param logLevels of this process
+ * @param alarms of this broker; its caller may raise some as well
  */
 public record BrokerPorts(
         Clock clock,
@@ -60,7 +62,54 @@ public record BrokerPorts(
         int jmxPort,
         long heapBytes,
         Consumer<String> exit,
-        LogLevels logLevels) {
+        LogLevels logLevels,
+        Alarms alarms) {
+
+    /** Ports for a caller that raises no alarms itself. */
+    public BrokerPorts(
+            Clock clock,
+            RandomGenerator random,
+            Loop controllerLoop,
+            List<? extends Loop> networkLoops,
+            List<? extends Loop> partitionLoops,
+            Background background,
+            Background jobThreads,
+            Background quorumThread,
+            Function<Consensus.Setup, Consensus> engines,
+            Transport transport,
+            SecurityPort security,
+            SqlEngine sql,
+            @Nullable MetadataStore givenStore,
+            List<Disk> disks,
+            Supplier<String> hostName,
+            String bootId,
+            int jmxPort,
+            long heapBytes,
+            Consumer<String> exit,
+            LogLevels logLevels) {
+        this(
+                clock,
+                random,
+                controllerLoop,
+                networkLoops,
+                partitionLoops,
+                background,
+                jobThreads,
+                quorumThread,
+                engines,
+                transport,
+                security,
+                sql,
+                givenStore,
+                disks,
+                hostName,
+                bootId,
+                jmxPort,
+                heapBytes,
+                exit,
+                logLevels,
+                new Alarms());
+    }
 
     /** The store that the broker uses, once {@link Startup} has chosen it. */
     MetadataStore store() {
@@ -89,6 +138,7 @@ public record BrokerPorts(
                 jmxPort,
                 heapBytes,
                 exit,
-                logLevels);
+                logLevels,
+                alarms);
     }
 }
