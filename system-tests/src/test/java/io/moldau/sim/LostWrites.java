@@ -59,6 +59,13 @@ final class LostWrites {
         return store.inSync().keySet().stream().allMatch(partition -> hasComplete(partition, broker));
     }
 
+    /** A broker loses writes of one partition now. */
+    void onLoss(int broker, TopicPartition partition) {
+        if (store.inSync(partition).contains(broker)) {
+            tainted.computeIfAbsent(broker, id -> new TreeSet<>()).add(partition);
+        }
+    }
+
     /** A broker loses writes now. */
     void onLoss(int broker) {
         tainted.put(

@@ -15,11 +15,13 @@ import io.moldau.sim.runtime.Timeline;
 import io.moldau.sim.runtime.Traced;
 import io.moldau.sim.store.SimStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +79,14 @@ public final class SimNode {
 
     private final World world;
     private final int id;
+    private final String host;
     private final Map<String, String> settings;
     private final SimClock clock;
     private final List<SimDisk> disks;
+    private final List<String> refusals = new ArrayList<>();
+    private List<SimDisk> listed;
     private int boots = 1;
+    private boolean retired;
     private boolean powered = true;
     private boolean diesWithMachine;
     private @Nullable SimProcess process;
@@ -88,6 +94,11 @@ public final class SimNode {
     private @Nullable Broker broker;
 
     SimNode(World world, int id, Map<String, String> settings) {
+        this(world, id, "b" + id, settings);
+    }
+
+    private SimNode(World world, int id, String host, Map<String, String> settings) {
+        this.host = host;
         this.world = world;
         this.id = id;
         this.clock = new SimClock(world.timeline());
@@ -97,10 +108,46 @@ public final class SimNode {
             this.settings.remove("zookeeper.connect");
         }
         this.disks = Stream.of(this.settings.getOrDefault("log.dirs", "").split(","))
-                .map(directory -> new SimDisk("b" + id + ":" + directory, clock))
+                .map(directory -> new SimDisk(host + ":" + directory, clock))
                 .toList();
+        this.listed = disks;
         this.settings.put("broker.id", Integer.toString(id));
         this.settings.putIfAbsent("listeners", "PLAINTEXT://" + address());
+    }
+
+    /** Another machine with this one's settings and empty disks; it advertises this one's address or its own. */
+    SimNode twin(String name, boolean sameAddress) {
+        Map<String, String> same = new HashMap<>(settings);
+        if (!sameAddress) {
+            same.remove("listeners");
+        }
+        return new SimNode(world, id, name, same);
+    }
+
+    /** Changes a setting for all later starts. */
+    public void configure(String key, String value) {
+        settings.put(key, value);
+    }
+
+    /** Names only these disks in {@code log.dirs} at all later starts. */
+    void listOnly(List<SimDisk> some) {
+        listed = some;
+        configure(
+                "log.dirs",
+                some.stream()
+                        .map(disk -> disk.name().substring(host.length() + 1))
+                        .collect(Collectors.joining(",")));
+    }
+
+    /** Why processes of this machine have refused to start or ended themselves, oldest first. */
+    public List<String> refusals() {
+        return List.copyOf(refusals);
+    }
+
+    /** Kills the broker, and starts none again by itself until {@link #ensureRunning}. */
+    public void retire() {
+        retired = true;
+        kill();
     }
 
     public int id() {
@@ -109,7 +156,7 @@ public final class SimNode {
 
     /** The machine's name in the network. */
     public String host() {
-        return "b" + id;
+        return host;
     }
 
     String address() {
@@ -126,11 +173,11 @@ public final class SimNode {
     }
 
     /** The disk of log directory {@code number}, modulo their number. */
-    SimDisk disk(int number) {
+    public SimDisk disk(int number) {
         return disks.get(number % disks.size());
     }
 
-    List<SimDisk> disks() {
+    public List<SimDisk> disks() {
         return disks;
     }
 
@@ -192,7 +239,7 @@ public final class SimNode {
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it
                 SqlEngine.DISABLED,
                 connected,
-                List.copyOf(disks),
+                List.copyOf(listed),
                 this::host,
                 world.bootId(host(), boots),
                 -1,
@@ -211,6 +258,7 @@ public final class SimNode {
 
     private void onStartFailed(@Nullable Throwable error) {
         note("cannot start: " + error);
+        refusals.add(String.valueOf(error == null ? null : error.getMessage()));
         boolean expected = error instanceof StartupException || error instanceof IOException;
         world.timeline().after(0, Traced.of(host() + " exits", () -> {
             if (!expected) {
@@ -223,6 +271,7 @@ public final class SimNode {
 
     private void exit(SimProcess exiting, String reason) {
         note("exits: " + reason);
+        refusals.add(reason);
         world.timeline().after(0, Traced.of(host() + " exits", () -> {
             if (process == exiting) {
                 loseUnforced(0);
@@ -235,7 +284,7 @@ public final class SimNode {
     /** Restarts the broker after a second, as a service manager does. */
     private void startLater() {
         world.timeline().after(RESTART_NS, Traced.of(host() + " restarts", () -> {
-            if (powered && process == null) {
+            if (powered && !retired && process == null) {
                 start();
             }
         }));
@@ -265,7 +314,9 @@ public final class SimNode {
         }
         forgetProcess();
         world.network().machineCrashed(host());
-        disks.forEach(disk -> disk.machineCrashed(world.timeline().chance()));
+        world.records()
+                .whileTearing(() -> disks.forEach(
+                        disk -> disk.machineCrashed(world.timeline().chance())));
     }
 
     /**
@@ -294,6 +345,7 @@ public final class SimNode {
 
     /** Boots the machine if it has no power, and starts the broker if it does not run. */
     public void ensureRunning() {
+        retired = false;
         if (!powered) {
             powered = true;
             note("boots");
@@ -320,7 +372,9 @@ public final class SimNode {
                 && world.lostWrites().mayLose(id)) {
             note("loses what a failed sync has not written");
             world.lostWrites().onLoss(id);
-            disks.forEach(disk -> disk.loseUnforced(world.timeline().chance()));
+            world.records()
+                    .whileTearing(() -> disks.forEach(
+                            disk -> disk.loseUnforced(world.timeline().chance())));
         }
     }
 
@@ -363,7 +417,7 @@ public final class SimNode {
     /** Replaces the disk of one log directory by an empty one, while no process runs. */
     void loseDisk(int number) {
         note("gets an empty disk for " + disk(number).name());
-        disk(number).replace();
+        world.records().whileRemoving(disk(number)::replace);
     }
 
     private void pauseStore(boolean paused) {

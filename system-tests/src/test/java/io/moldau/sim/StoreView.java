@@ -26,6 +26,7 @@ final class StoreView {
     private final MemoryTree tree;
     private Map<TopicPartition, Set<Integer>> inSync = Map.of();
     private long zxid = -1;
+    private boolean frozen;
 
     StoreView(MemoryTree tree) {
         this.tree = tree;
@@ -38,11 +39,23 @@ final class StoreView {
 
     /** The ISR of every partition. */
     Map<TopicPartition, Set<Integer>> inSync() {
-        if (zxid != tree.zxid()) {
+        if (!frozen && zxid != tree.zxid()) {
             zxid = tree.zxid();
             inSync = read();
         }
         return inSync;
+    }
+
+    /** Keeps the present ISRs while another store is in the place of the cluster's. */
+    void freeze() {
+        inSync();
+        frozen = true;
+    }
+
+    /** Follows the store again, which may have any content. */
+    void thaw() {
+        frozen = false;
+        zxid = -1;
     }
 
     /** The settings that are stored for a topic. */

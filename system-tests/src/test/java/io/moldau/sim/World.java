@@ -5,7 +5,9 @@ import io.moldau.chaos.history.History;
 import io.moldau.chaos.history.Read;
 import io.moldau.chaos.history.Value;
 import io.moldau.consumer.ConsumerRecord;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.check.Invariants;
 import io.moldau.sim.check.ReadRules;
@@ -28,11 +30,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +73,10 @@ public final class World {
     private final ReplicaView replicas = new ReplicaView(this, brokers.values());
     private final List<SimProcess> clients = new ArrayList<>();
     private final List<Runnable> checks = new ArrayList<>();
+    private final List<SimNode> duplicates = new ArrayList<>();
+    private final AcknowledgedRecords records = new AcknowledgedRecords(this::disks);
+    private final StoreMistakes storeMistakes = new StoreMistakes(this);
+    private final DiskMistakes diskMistakes = new DiskMistakes(this);
     private @Nullable SimOperator operator;
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
@@ -130,6 +138,50 @@ public final class World {
     /** The invariants, which are checked after each event. */
     public Invariants invariants() {
         return invariants;
+    }
+
+    /** The acknowledged records, which must stay on some disk. */
+    public AcknowledgedRecords records() {
+        return records;
+    }
+
+    private List<SimDisk> disks() {
+        return Stream.concat(brokers.values().stream(), duplicates.stream())
+                .flatMap(node -> node.disks().stream())
+                .toList();
+    }
+
+    /** What people and tools do to ZooKeeper. */
+    public StoreMistakes storeMistakes() {
+        return storeMistakes;
+    }
+
+    /** What people do to log directories. */
+    public DiskMistakes diskMistakes() {
+        return diskMistakes;
+    }
+
+    /**
+     * Starts a second broker with the id of this one, on another machine; {@link SimNode#retire} ends it. The invariants
+     * do not look at it.
+     *
+     * @param cloned whether it has a copy of the original's disks, or empty ones
+     * @param sameAddress whether it advertises the original's address, at which only the original is reached
+     */
+    public SimNode duplicate(int broker, boolean cloned, boolean sameAddress) {
+        SimNode original = broker(broker);
+        SimNode twin = original.twin(original.host() + "-twin" + (duplicates.size() + 1), sameAddress);
+        for (int disk = 0; cloned && disk < twin.disks().size(); disk++) {
+            twin.disk(disk).restore(original.disk(disk).copy(""));
+        }
+        duplicates.add(twin);
+        twin.start();
+        return twin;
+    }
+
+    /** Keeps the requests of these APIs that reach a broker from now on, to deliver them again later. */
+    public LateRequests recordRequests(ApiKey... apis) {
+        return new LateRequests(this, Set.of(apis));
     }
 
     /** The writes and reads of the clients. */
@@ -229,7 +281,7 @@ public final class World {
     }
 
     /** The operator of the cluster. */
-    SimOperator operator() {
+    public SimOperator operator() {
         SimOperator present = operator;
         if (present == null) {
             present = new SimOperator(this, new SimProcess("operator", timeline, new SimClock(timeline)));
@@ -283,6 +335,7 @@ public final class World {
             brokersChanged |= timeline.mayHaveChanged(node.process(), null);
             node.endIfFatal();
         }
+        storeMistakes.review();
         if (brokersChanged) {
             lostWrites.review();
             observe(() -> invariants.review(running()));
@@ -294,6 +347,7 @@ public final class World {
     /** Runs, at the end of a run, the checks that take too long to run after each event. */
     public void reviewEnd() {
         observe(invariants::reviewEnd);
+        records.requireOnDisk();
     }
 
     /** Reads the brokers' state from outside: meanwhile no disk fails, and every loop counts as the current one. */

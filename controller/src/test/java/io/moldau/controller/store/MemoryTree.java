@@ -121,6 +121,46 @@ public final class MemoryTree {
         return Outcome.done(transaction.results);
     }
 
+    /** A copy of the present state. */
+    public Backup backUp() {
+        return new Backup(copy(nodes), zxid);
+    }
+
+    /**
+     * Replaces all nodes and the id of the last transaction. No watch runs: the caller has ended its sessions.
+     *
+     * @return the sessions that own the ephemeral nodes of the backup
+     */
+    public List<Long> restore(Backup backup) {
+        nodes.clear();
+        nodes.putAll(copy(backup.nodes));
+        zxid = backup.zxid;
+        List<Long> owners = nodes.values().stream()
+                .map(node -> node.ephemeralOwner)
+                .filter(owner -> owner != 0)
+                .distinct()
+                .toList();
+        owners.forEach(owner -> nextSessionId = Math.max(nextSessionId, owner + 1));
+        return owners;
+    }
+
+    private static Map<String, Node> copy(Map<String, Node> from) {
+        Map<String, Node> copy = new TreeMap<>();
+        from.forEach((path, node) -> copy.put(path, node.copy()));
+        return copy;
+    }
+
+    /** The state of a tree at one moment. */
+    public static final class Backup {
+        private final Map<String, Node> nodes;
+        private final long zxid;
+
+        private Backup(Map<String, Node> nodes, long zxid) {
+            this.nodes = nodes;
+            this.zxid = zxid;
+        }
+    }
+
     private static void fire(Map<String, List<Watch>> watches, String path) {
         List<Watch> due = watches.remove(path);
         if (due != null) {
@@ -262,6 +302,14 @@ public final class MemoryTree {
             this.czxid = czxid;
             this.createdMs = createdMs;
             this.ephemeralOwner = ephemeralOwner;
+        }
+
+        Node copy() {
+            Node copy = new Node(data, czxid, createdMs, ephemeralOwner);
+            copy.children.addAll(children);
+            copy.version = version;
+            copy.created = created;
+            return copy;
         }
 
         StoredNode stored() {

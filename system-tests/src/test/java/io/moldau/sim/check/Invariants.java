@@ -70,7 +70,12 @@ public final class Invariants {
     /** Topics that are being deleted or are deleted: no rule holds for their logs. */
     private final Set<String> deleted = new HashSet<>();
 
+    /** Partitions of which a fault has removed the last copy that replication relies on. */
+    private final Set<TopicPartition> suspended = new HashSet<>();
+
     private boolean damageExpected;
+    private boolean storeIgnored;
+    private boolean allSuspended;
 
     /** @param excused whether a broker has lost writes of a partition and has been in the ISR ever since */
     public Invariants(MemoryTree tree, BiPredicate<Integer, TopicPartition> excused) {
@@ -89,8 +94,28 @@ public final class Invariants {
         damageExpected = true;
     }
 
+    /** Leaves the store unread while another one is in its place; all rules go on from what it last had. */
+    public void ignoreStore(boolean ignored) {
+        storeIgnored = ignored;
+    }
+
+    /** Ends the checks of one partition: replication does not promise what they require any more. */
+    public void suspend(TopicPartition partition) {
+        suspended.add(partition);
+        partitions.remove(partition);
+    }
+
+    /** Ends the checks of epochs, leaders and replicas: the cluster goes on from metadata that lacks its history. */
+    public void suspend() {
+        allSuspended = true;
+        partitions.clear();
+    }
+
     /** Checks all changed state; the caller ensures that every loop counts as the current one. */
     public void review(Collection<Running> running) {
+        if (allSuspended) {
+            return;
+        }
         brokers.values().removeIf(watched -> {
             for (Running broker : running) {
                 if (broker.process() == watched.process) {
@@ -100,7 +125,9 @@ public final class Invariants {
             partitions.values().forEach(rules -> rules.onStopped(watched.id));
             return true;
         });
-        store.review();
+        if (!storeIgnored) {
+            store.review();
+        }
         for (Running broker : running) {
             if (broker.mayHaveChanged().test(null)) {
                 brokers.computeIfAbsent(broker.id(), id -> new Watched(broker)).review(broker);
@@ -110,7 +137,11 @@ public final class Invariants {
 
     /** Checks the writes that were acknowledged since the last call. */
     public void reviewAcknowledged() {
-        acknowledged.forEach(record -> rules(record.partition()).onAcknowledged(record.offset()));
+        for (Acknowledged record : acknowledged) {
+            if (!allSuspended && !suspended.contains(record.partition())) {
+                rules(record.partition()).onAcknowledged(record.offset());
+            }
+        }
         acknowledged.clear();
     }
 
@@ -173,7 +204,7 @@ public final class Invariants {
                 deleted.remove(topic);
                 tree.read(StorePaths.topic(topic), null).ifPresent(stored -> noteId(topic, stored));
             }
-            if (!deleted.contains(topic)) {
+            if (!deleted.contains(topic) && !suspended.contains(partition)) {
                 rules(partition).onStored(PartitionStateNode.decode(partition, node));
             }
         }
@@ -224,6 +255,9 @@ public final class Invariants {
 
         @SuppressWarnings("ReferenceEquality") // a replica that was created again is another object
         private void review(Partition partition) {
+            if (suspended.contains(partition.id())) {
+                return;
+            }
             List<OffsetRange> damaged = partition.log().integrity().quarantine().damaged();
             if (!damaged.isEmpty()) {
                 if (damageExpected) {

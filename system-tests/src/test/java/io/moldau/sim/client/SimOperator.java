@@ -29,6 +29,7 @@ import io.moldau.protocol.transport.client.ClusterMetadata;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.sim.World;
+import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
 import java.util.ArrayDeque;
@@ -67,12 +68,14 @@ public final class SimOperator {
 
     private final SimLoop loop;
     private final ClusterClient client;
+    private final AcknowledgedRecords records;
     private final Queue<Runnable> requests = new ArrayDeque<>();
     private @Nullable ApiMessage last;
     private ErrorCode lastError = ErrorCode.NONE;
 
     public SimOperator(World world, SimProcess process) {
         this.loop = process.loop("operator");
+        this.records = world.records();
         this.client = new ClusterClient(
                 ClientConfig.of(Map.of("bootstrap.servers", world.bootstrap(), "metadata.max.age.ms", "2000")),
                 false,
@@ -118,15 +121,25 @@ public final class SimOperator {
                 .topicNames(List.of(topic))
                 .timeoutMs(TIMEOUT_MS)
                 .build();
-        add(() -> client.sendToController(call(
-                        request,
-                        DeleteTopicsResponse.class,
-                        answer -> answer.responses().get(0).errorCode())
-                .withVersions(0, LAST_DELETE_BY_NAMES)));
+        add(() -> {
+            records.onTopicDeletion(topic);
+            client.sendToController(call(
+                            request,
+                            DeleteTopicsResponse.class,
+                            answer -> answer.responses().get(0).errorCode())
+                    .withVersions(0, LAST_DELETE_BY_NAMES));
+        });
+        add(() -> {
+            records.onTopicDeleted(topic, loop.process().timeline().nowNs());
+            onAnswer(ErrorCode.NONE);
+        });
     }
 
     /** Changes one setting of a topic; null restores the broker's default. */
     public void configure(String topic, String key, @Nullable String value) {
+        if (key.equals("cleanup.policy") || (key.startsWith("retention.") && !"-1".equals(value))) {
+            records.onRetention(topic);
+        }
         AlterableConfig change = new AlterableConfig(key, value == null ? DELETE : SET, value);
         IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder()
                 .resources(List.of(new AlterConfigsResource(TOPIC, topic, List.of(change))))
@@ -144,6 +157,7 @@ public final class SimOperator {
                         partition.topic(), List.of(new DeleteRecordsPartition(partition.partition(), offset)))),
                 TIMEOUT_MS);
         add(() -> {
+            records.onRecordDeletion(partition, offset);
             client.addTopics(List.of(partition.topic()));
             ClusterMetadata.Broker leader = client.metadata().leader(partition);
             client.send(

@@ -15,6 +15,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.sim.World;
+import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.check.Invariants;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
@@ -64,6 +65,7 @@ public final class SimWriter {
     private final RandomGenerator chance;
     private final History history;
     private final Invariants invariants;
+    private final AcknowledgedRecords records;
     private final String topic;
     private final Acks acks;
     private final Producer<byte[], byte[]> producer;
@@ -83,6 +85,7 @@ public final class SimWriter {
         this.chance = process.newChance();
         this.history = world.history();
         this.invariants = world.invariants();
+        this.records = world.records();
         this.topic = topic;
         this.acks = acks;
         this.nextSequence = new long[partitions];
@@ -209,10 +212,13 @@ public final class SimWriter {
         }
         long offset = metadata == null ? RecordMetadata.UNKNOWN_OFFSET : metadata.offset();
         endOf[partition] = Math.max(endOf[partition], offset + 1);
+        boolean guaranteed = written && acks == Acks.ALL;
+        if (guaranteed) {
+            records.onAcknowledged(new TopicPartition(topic, partition), value, offset, invokedNs);
+        }
         if (!checked) {
             return;
         }
-        boolean guaranteed = written && acks == Acks.ALL;
         Outcome outcome = guaranteed ? Outcome.OK : isNeverSent(error) ? Outcome.FAIL : Outcome.UNKNOWN;
         if (guaranteed && offset >= 0) {
             invariants.onAcknowledged(new TopicPartition(topic, partition), offset);

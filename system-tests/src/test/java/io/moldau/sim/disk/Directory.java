@@ -61,6 +61,14 @@ final class Directory implements Node {
     }
 
     @Override
+    public Directory copy() {
+        Directory copy = new Directory();
+        entries.forEach((child, node) -> copy.entries.put(child, node.copy()));
+        copy.sync();
+        return copy;
+    }
+
+    @Override
     public void force() {
         sync();
         entries.values().forEach(Node::force);

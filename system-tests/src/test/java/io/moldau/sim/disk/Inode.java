@@ -10,7 +10,7 @@ final class Inode implements Node {
     private static final int ONE_ZERO_TAIL_IN = 4;
 
     private Content content = new Content();
-    private final Content durable = new Content();
+    private Content durable = new Content();
     private final List<Change> unforced = new ArrayList<>();
     private long modifiedMs;
 
@@ -36,6 +36,15 @@ final class Inode implements Node {
     public void force() {
         unforced.forEach(change -> change.apply(durable));
         unforced.clear();
+    }
+
+    @Override
+    public Inode copy() {
+        Inode copy = new Inode();
+        copy.content = content.copy();
+        copy.durable = content.copy();
+        copy.modifiedMs = modifiedMs;
+        return copy;
     }
 
     /** Flips a bit; neither the writer nor the kernel notices. */

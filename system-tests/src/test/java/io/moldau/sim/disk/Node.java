@@ -10,4 +10,7 @@ sealed interface Node permits Directory, Inode {
 
     /** Restores the content that a crash leaves. */
     void crash(RandomGenerator chance);
+
+    /** An independent copy of the present content, all of it durable. */
+    Node copy();
 }

@@ -1,5 +1,6 @@
 package io.moldau.sim.disk;
 
+import io.moldau.broker.acl.Access;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -16,8 +17,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +133,66 @@ public final class SimDisk implements Disk {
         root.sync();
         locks.clear();
         heal();
+    }
+
+    /** A copy of a file or a directory with all that is below it; the empty path copies the whole disk. */
+    public Copy copy(String path) {
+        Node node = path.isEmpty() ? root : findNode(path);
+        if (node == null) {
+            throw new IllegalArgumentException(name + " has no " + path);
+        }
+        return new Copy(path, node.copy());
+    }
+
+    /** Puts a copy at its path, in the place of what is there. Does nothing if the parent does not exist. */
+    public void restore(Copy copy) {
+        if (copy.path.isEmpty()) {
+            root.entries().clear();
+            root.entries().putAll(((Directory) copy.node.copy()).entries());
+            root.sync();
+        } else {
+            changeByHand(copy.path, names -> names.put(childOf(copy.path), copy.node.copy()));
+        }
+    }
+
+    /** Removes a file or a directory with all that is below it; the empty path empties the disk. */
+    public void remove(String path) {
+        if (path.isEmpty()) {
+            restore(new Copy(path, new Directory()));
+        } else {
+            changeByHand(path, names -> names.remove(childOf(path)));
+        }
+    }
+
+    /** No fault of the disk affects such a change, and no crash undoes it. */
+    private void changeByHand(String path, Consumer<Map<String, Node>> change) {
+        if ((parentOf(path).isEmpty() ? root : findNode(parentOf(path))) instanceof Directory parent) {
+            change.accept(parent.entries());
+            parent.sync();
+        }
+    }
+
+    /** The present content of a file, whatever fault the disk has. */
+    public byte[] bytes(String path) {
+        if (findNode(path) instanceof Inode file) {
+            return file.content().bytes();
+        }
+        throw new IllegalArgumentException(name + " has no file " + path);
+    }
+
+    /** A file or a directory as it was at one moment. */
+    public static final class Copy {
+        private final String path;
+        private final Node node;
+
+        private Copy(String path, Node node) {
+            this.path = path;
+            this.node = node;
+        }
+
+        public String path() {
+            return path;
+        }
     }
 
     /** Limits the free space to {@code bytes}. */

@@ -74,6 +74,11 @@ final class Pipe {
 
     /** The frame that arrives instead of this one. */
     ByteBuf tampered(ByteBuf frame) {
+        if (requests) {
+            network.requestListeners()
+                    .forEach(listener ->
+                            listener.arrives(from.host().name(), to.host().name(), frame));
+        }
         Object connection = requests ? this : to.outgoing();
         return network.tamper()
                 .arrives(connection, from.host().name(), to.host().name(), requests, frame);

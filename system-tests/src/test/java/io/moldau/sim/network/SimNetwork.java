@@ -4,6 +4,7 @@ import io.moldau.protocol.transport.Transport;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
 import io.moldau.sim.runtime.Timeline;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class SimNetwork {
     private final Map<Way, Link> links = new TreeMap<>();
     private final List<SimConnection> connections = new ArrayList<>();
 
+    private final List<RequestListener> requestListeners = new ArrayList<>();
     private Tamper tamper = Tamper.NONE;
 
     public SimNetwork(Timeline timeline) {
@@ -41,6 +43,23 @@ public final class SimNetwork {
     /** Passes every frame through {@code tamper}, to plant bugs for the checkers to find. */
     public void tamperWith(Tamper newTamper) {
         tamper = newTamper;
+    }
+
+    /** Shows each request to {@code listener} when it arrives. */
+    public void onEachRequest(RequestListener listener) {
+        requestListeners.add(listener);
+    }
+
+    /** Sees requests, and changes none. */
+    @FunctionalInterface
+    public interface RequestListener {
+
+        /** A frame arrives, without its size prefix; it is valid during the call. */
+        void arrives(String from, String to, ByteBuf frame);
+    }
+
+    List<RequestListener> requestListeners() {
+        return requestListeners;
     }
 
     Tamper tamper() {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimZooKeeper {
 
+    private static final long RESTORED_SESSION_MICROS = 6_000_000;
+
     private final Schedule schedule;
     private final MemoryTree tree;
     private final Map<Long, Session> sessions = new TreeMap<>();
@@ -28,6 +30,7 @@ public final class SimZooKeeper {
     private final Set<String> losingNextAnswer = new HashSet<>();
     private final Set<String> breakingAtNextWatch = new HashSet<>();
     private boolean up = true;
+    private int restores;
 
     /** @param clock the ensemble's clock, for the times in the tree; the schedule decides when sessions expire */
     public SimZooKeeper(Schedule schedule, Clock clock) {
@@ -109,6 +112,22 @@ public final class SimZooKeeper {
     public void start() {
         up = true;
         sessions.values().forEach(session -> limit(session, session.restartSilence()));
+    }
+
+    /**
+     * The ensemble restarts with other data. No client can resume its session; the ephemeral nodes of the backup stay
+     * until their sessions expire.
+     */
+    public void restore(MemoryTree.Backup backup) {
+        List.copyOf(sessions.values()).forEach(this::end);
+        int restore = ++restores;
+        for (long owner : tree.restore(backup)) {
+            schedule.after(RESTORED_SESSION_MICROS, "zk session " + owner + " of the backup runs out", () -> {
+                if (restore == restores) {
+                    tree.endSession(owner);
+                }
+            });
+        }
     }
 
     boolean isUp() {

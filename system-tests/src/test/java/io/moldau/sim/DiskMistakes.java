@@ -1,0 +1,81 @@
+package io.moldau.sim;
+
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * What people do to log directories. The invariants excuse the broker until it leaves the ISRs of the partitions whose
+ * files it loses, and end for a partition that has no other complete replica in its ISR.
+ */
+public final class DiskMistakes {
+
+    private final World world;
+
+    DiskMistakes(World world) {
+        this.world = world;
+    }
+
+    /** The number of the broker's first log directory that has this path; -1 if none has. */
+    public int diskOf(int broker, String path) {
+        List<SimDisk> disks = world.broker(broker).disks();
+        return IntStream.range(0, disks.size())
+                .filter(disk -> disks.get(disk).exists(path))
+                .findFirst()
+                .orElse(-1);
+    }
+
+    /** Removes a file or a directory, such as {@code orders-0}; the empty path empties the log directory. */
+    public void remove(int broker, int disk, String path) {
+        SimDisk changed = world.broker(broker).disk(disk);
+        change(broker, changed, path, "is removed", () -> changed.remove(path));
+    }
+
+    /**
+     * Puts a {@link SimDisk#copy} in the place of what is there: one of the same disk is a backup, and one of another
+     * disk a clone.
+     */
+    public void restore(int broker, int disk, SimDisk.Copy copy) {
+        SimDisk changed = world.broker(broker).disk(disk);
+        change(broker, changed, copy.path(), "is replaced by a copy", () -> changed.restore(copy));
+    }
+
+    /** Leaves one of several log directories out of {@code log.dirs}, from the broker's next start on. */
+    public void forget(int broker, int disk) {
+        SimNode node = world.broker(broker);
+        SimDisk forgotten = node.disk(disk);
+        world.timeline().note(forgotten.name() + " is forgotten");
+        excuse(broker, forgotten, "");
+        node.listOnly(
+                node.disks().stream().filter(other -> !other.equals(forgotten)).toList());
+    }
+
+    /** Names all log directories again, from the broker's next start on. */
+    public void remember(int broker) {
+        SimNode node = world.broker(broker);
+        node.listOnly(node.disks());
+    }
+
+    private void change(int broker, SimDisk disk, String path, String what, Runnable change) {
+        world.timeline().note(disk.name() + "/" + path + " " + what);
+        excuse(broker, disk, path);
+        world.records().whileRemoving(change);
+        excuse(broker, disk, path);
+    }
+
+    private void excuse(int broker, SimDisk disk, String path) {
+        for (TopicPartition partition : world.store().inSync().keySet()) {
+            String directory = partition.toString();
+            boolean holdsRecords = path.isEmpty()
+                    || path.equals(directory)
+                    || (path.startsWith(directory + "/") && path.endsWith(".log"));
+            if (holdsRecords && disk.exists(directory)) {
+                if (!world.lostWrites().hasComplete(partition, broker)) {
+                    world.invariants().suspend(partition);
+                }
+                world.lostWrites().onLoss(broker, partition);
+            }
+        }
+    }
+}
