@@ -34,6 +34,9 @@ public record TopicConfig(
         int minInSyncReplicas,
         boolean uncleanLeaderElection) {
 
+    /** The key that marks a topic whose settings may be lost or out of date. */
+    public static final String UNCONFIRMED = "moldau.settings.unconfirmed";
+
     private static final String COMPRESSION = "compression.type";
     private static final String MIN_LAG = "min.compaction.lag.ms";
     private static final String MAX_LAG = "max.compaction.lag.ms";
@@ -97,6 +100,14 @@ public record TopicConfig(
      * @param followers while they follow
      */
     public record Throttled(ThrottledReplicas leaders, ThrottledReplicas followers) {}
+
+    /**
+     * Whether the settings may be lost or out of date, as after a restore of the metadata. Until an operator confirms
+     * them, no broker removes a record of the topic.
+     */
+    public boolean isUnconfirmed() {
+        return settings.explicit().containsKey(UNCONFIRMED) && settings.getBoolean(UNCONFIRMED);
+    }
 
     /**
      * The configuration of a topic with these overrides on this broker.
@@ -192,6 +203,7 @@ public record TopicConfig(
     private static TopicConfig unchecked(Map<String, String> overrides, BrokerConfig broker) {
         Settings settings = Settings.ofTopic(overrides, broker.settings());
         List<String> cleanup = settings.getList("cleanup.policy");
+        boolean unconfirmed = settings.getBoolean(UNCONFIRMED);
         return new TopicConfig(
                 settings,
                 new Segments(
@@ -204,8 +216,8 @@ public record TopicConfig(
                         settings.getLong("file.delete.delay.ms")),
                 new Retention(
                         cleanup.contains("delete"),
-                        settings.getLong("retention.ms"),
-                        settings.getLong("retention.bytes")),
+                        unconfirmed ? -1 : settings.getLong("retention.ms"),
+                        unconfirmed ? -1 : settings.getLong("retention.bytes")),
                 new Compaction(
                         cleanup.contains("compact"),
                         settings.getLong(MIN_LAG),

@@ -68,8 +68,12 @@ class KeyTableTest {
     @Test
     void topicKeysEqualKafkasExceptThisDefault() throws IOException {
         assertThat(differences("topic", KeyTable.topic()))
-                .isEqualTo(Map.of("message.timestamp.after.max.ms", "9223372036854775807 -> 3600000"));
-        assertThat(KeyTable.topic().keys()).hasSize(36);
+                .isEqualTo(Map.of(
+                        "message.timestamp.after.max.ms",
+                        "9223372036854775807 -> 3600000",
+                        TopicConfig.UNCONFIRMED,
+                        "unknown to Kafka"));
+        assertThat(KeyTable.topic().keys()).hasSize(36 + 1);
     }
 
     @Test
