@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 /** Commits a group's offsets. Each partition that does not exist gets its own error here. */
 public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest> {
 
-    /** Earlier versions stored offsets in ZooKeeper, or lack fields of today's offset records. */
-    private static final int LOWEST_VERSION = 2;
+    /** It stores offsets in ZooKeeper. Like Kafka on KRaft, the broker answers it with UNSUPPORTED_VERSION. */
+    private static final int ZOOKEEPER_VERSION = 0;
 
     /** Later versions belong to KIP-848. */
     private static final int HIGHEST_VERSION = 8;
@@ -48,18 +48,19 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     }
 
     @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
-    }
-
-    @Override
     public int highestVersion() {
         return HIGHEST_VERSION;
     }
 
     @Override
     public void handle(Request request, OffsetCommitRequest message) {
-        commit(request.access(), message, GroupShard::commitOffsets, request::respond);
+        if (request.header().apiVersion() != ZOOKEEPER_VERSION) {
+            commit(request.access(), message, GroupShard::commitOffsets, request::respond);
+            return;
+        }
+        Set<String> denied =
+                request.access().denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
+        request.respond(merged(message, denied, failed(message, ErrorCode.UNSUPPORTED_VERSION)));
     }
 
     /** The coordinator's method that commits. */

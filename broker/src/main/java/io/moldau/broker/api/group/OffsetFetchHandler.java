@@ -22,13 +22,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Returns the committed offsets of groups: of one group up to version 7, of any number of groups after. */
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> {
 
-    /** Version 0 read offsets from ZooKeeper. */
-    private static final int LOWEST_VERSION = 1;
+    /** It reads offsets from ZooKeeper. Like Kafka on KRaft, the broker answers it with UNSUPPORTED_VERSION. */
+    private static final int ZOOKEEPER_VERSION = 0;
 
     /** Later versions belong to KIP-848. */
     private static final int HIGHEST_VERSION = 8;
@@ -48,11 +49,6 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
-    }
-
-    @Override
     public int highestVersion() {
         return HIGHEST_VERSION;
     }
@@ -60,7 +56,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     @Override
     public void handle(Request request, OffsetFetchRequest message) {
         int version = request.header().apiVersion();
-        if (version < OffsetFetchRequest.GROUPS_SINCE) {
+        if (version == ZOOKEEPER_VERSION) {
+            request.respond(unsupported(request.access(), asGroup(message)));
+        } else if (version < OffsetFetchRequest.GROUPS_SINCE) {
             OffsetFetchRequestGroup only = asGroup(message);
             fetch(
                     request.access(),
@@ -82,6 +80,20 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                     groups -> request.respond(
                             OffsetFetchResponse.builder().groups(groups).build()));
         }
+    }
+
+    private static OffsetFetchResponse unsupported(Access access, OffsetFetchRequestGroup requested) {
+        boolean mayDescribe = access.allows(Permission.DESCRIBE_GROUP, requested.groupId());
+        return OffsetFetchResponse.builder()
+                .topics(failed(requested.topics(), topic -> {
+                    if (!mayDescribe) {
+                        return ErrorCode.GROUP_AUTHORIZATION_FAILED;
+                    }
+                    return access.allows(Permission.DESCRIBE_TOPIC, topic)
+                            ? ErrorCode.UNSUPPORTED_VERSION
+                            : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+                }))
+                .build();
     }
 
     private void fetch(
@@ -147,7 +159,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         boolean failed = group.errorCode() != ErrorCode.NONE.code();
         if (failed && version < OffsetFetchResponse.ERROR_CODE_SINCE) {
             return OffsetFetchResponse.builder()
-                    .topics(failed(requested.topics(), group.errorCode()))
+                    .topics(failed(requested.topics(), topic -> ErrorCode.of(group.errorCode())))
                     .build();
         }
         return OffsetFetchResponse.builder()
@@ -172,7 +184,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     private static List<OffsetFetchResponseTopic> failed(
-            @Nullable List<OffsetFetchRequestTopics> requested, short error) {
+            @Nullable List<OffsetFetchRequestTopics> requested, Function<String, ErrorCode> errorOfTopic) {
         return requested == null
                 ? List.of()
                 : requested.stream()
@@ -180,7 +192,11 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                                 topic.name(),
                                 topic.partitionIndexes().stream()
                                         .map(partition -> new OffsetFetchResponsePartition(
-                                                partition, NO_OFFSET, NO_EPOCH, "", error))
+                                                partition,
+                                                NO_OFFSET,
+                                                NO_EPOCH,
+                                                "",
+                                                errorOfTopic.apply(topic.name()).code()))
                                         .toList()))
                         .toList();
     }

@@ -25,9 +25,11 @@ import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 import io.moldau.protocol.message.OffsetFetchRequest;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopic;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.OffsetFetchResponse;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartition;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
@@ -84,6 +86,10 @@ class OffsetHandlersTest {
     }
 
     private List<OffsetCommitResponsePartition> commit(String topic, List<Integer> partitions) {
+        return commit(8, topic, partitions);
+    }
+
+    private List<OffsetCommitResponsePartition> commit(int version, String topic, List<Integer> partitions) {
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId("g")
                 .topics(List.of(new OffsetCommitRequestTopic(
@@ -96,11 +102,39 @@ class OffsetHandlersTest {
                                         .build())
                                 .toList())))
                 .build();
-        return served.ask(request, 8, OffsetCommitResponse.class)
+        return served.ask(request, version, OffsetCommitResponse.class)
                 .response()
                 .topics()
                 .get(0)
                 .partitions();
+    }
+
+    private OffsetFetchResponsePartition fetch(int version) {
+        OffsetFetchRequest request = OffsetFetchRequest.builder()
+                .groupId("g")
+                .topics(List.of(new OffsetFetchRequestTopic("t", List.of(0))))
+                .build();
+        return served.ask(request, version, OffsetFetchResponse.class)
+                .response()
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
+    }
+
+    /** Sarama uses version 1 of both, whatever versions the broker offers. */
+    @Test
+    void version1CommitsAndFetches() {
+        assertThat(commit(1, "t", List.of(0))).containsExactly(new OffsetCommitResponsePartition(0, NONE));
+        assertThat(fetch(1)).isEqualTo(new OffsetFetchResponsePartition(0, 7, -1, "m", NONE));
+    }
+
+    @Test
+    void theVersionsForOffsetsInZooKeeperGetAnError() {
+        short unsupported = ErrorCode.UNSUPPORTED_VERSION.code();
+        assertThat(commit(0, "t", List.of(0))).containsExactly(new OffsetCommitResponsePartition(0, unsupported));
+        assertThat(fetch(0).errorCode()).isEqualTo(unsupported);
+        assertThat(fetch(1).committedOffset()).isEqualTo(-1);
     }
 
     /** As in Kafka; without the error, the offset would seem to be deleted. */
