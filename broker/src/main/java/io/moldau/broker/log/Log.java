@@ -222,6 +222,26 @@ public final class Log {
     }
 
     /**
+     * Like {@link #read}, for a consumer: the slice begins after the batches that compaction has emptied, in whatever
+     * segment. kafkajs, Sarama and kafka-go advance by records only, and never get past a response without any. If only
+     * empty batches are left below {@code upperOffset}, the slice has the last of them, from which other clients learn
+     * that they have reached the end.
+     */
+    public LogSlice readRecords(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
+        return reader.readRecords(offset, maxBytes, upperOffset, wholeFirstBatch);
+    }
+
+    /**
+     * Ends a slice before the second of two consecutive empty batches, after which kafka-go takes a header for a
+     * record. Reads all headers of the slice if the log is compacted, and none otherwise.
+     *
+     * @param slice belongs to this method; the caller closes the result
+     */
+    public LogSlice beforeEmptyBatches(LogSlice slice) {
+        return reader.beforeEmptyBatches(slice);
+    }
+
+    /**
      * The aborted transactions that have records in a slice, and possibly some that begin shortly after it.
      *
      * @param fromOffset the offset that the reader requested; transactions that ended before it are left out

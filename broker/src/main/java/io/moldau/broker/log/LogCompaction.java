@@ -10,6 +10,7 @@ import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.producer.LastBatch;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentDraft;
 import io.moldau.config.TopicConfig;
@@ -130,11 +131,18 @@ public final class LogCompaction {
         }
 
         @Override
-        public void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits)
+        public void replace(
+                List<Segment> oldSegments, SegmentDraft draft, OffsetRange removedAtEnd, TopicConfig.Segments limits)
                 throws IOException {
-            long endOffset = oldSegments.get(oldSegments.size() - 1).endOffset();
+            Segment last = oldSegments.get(oldSegments.size() - 1);
+            long endOffset = last.endOffset();
             state.integrity().replace(oldSegments, List.of(draft), endOffset, limits);
             state.producers().mergedBetween(draft.baseOffset(), endOffset);
+            // An audit takes any other gap at the end of a segment for lost records, and copies the whole log.
+            Quarantine quarantine = state.integrity().quarantine();
+            var oldGap = new OffsetRange(Math.max(removedAtEnd.end(), last.baseOffset()), endOffset);
+            long gapStart = quarantine.isAcceptedGap(oldGap) ? removedAtEnd.start() : endOffset;
+            quarantine.cleaned(new OffsetRange(draft.baseOffset(), endOffset), gapStart);
         }
 
         @Override

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 final class LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
+    /** How far one search for the end of empty batches looks: a thousand headers. */
+    private static final int EMPTY_BATCHES_BYTES = 64 * 1024;
+
     private final LogContext context;
     private final LogState state;
     private final SegmentList segments;
@@ -58,6 +61,66 @@ final class LogReader {
         }
         try {
             return slice(offset, maxBytes, upperOffset, wholeFirstBatch);
+        } finally {
+            cursor.stop();
+        }
+    }
+
+    /** See {@link Log#readRecords}. */
+    LogSlice readRecords(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
+        LogSlice slice = read(offset, maxBytes, upperOffset, wholeFirstBatch);
+        if (!slice.beginsWithEmptyBatch()) {
+            return slice;
+        }
+        slice.close();
+        return read(afterEmptyBatches(offset, upperOffset), maxBytes, upperOffset, wholeFirstBatch);
+    }
+
+    /** The offset after the empty batches from {@code offset} on, or in the last of them if nothing follows. */
+    private long afterEmptyBatches(long offset, long upperOffset) {
+        long next = offset;
+        while (true) {
+            try (LogSlice slice = read(next, EMPTY_BATCHES_BYTES, upperOffset, true)) {
+                if (slice.isEmpty()) {
+                    return next - 1;
+                }
+                if (!slice.beginsWithEmptyBatch()) {
+                    return next;
+                }
+                for (slice.start(cursor); cursor.next(); next = cursor.batch().nextOffset()) {
+                    long end = cursor.batch().nextOffset();
+                    // No checksum covers a base offset: the read that follows reports one that is impossible.
+                    if (!cursor.isEmptyBatch() || end <= next || end > Math.min(upperOffset, state.end())) {
+                        return next;
+                    }
+                }
+            } catch (CorruptSegmentException | IOException e) {
+                throw failure(e, OffsetRange.of(next));
+            } finally {
+                cursor.stop();
+            }
+        }
+    }
+
+    /** See {@link Log#beforeEmptyBatches}. */
+    LogSlice beforeEmptyBatches(LogSlice slice) {
+        if (slice.isEmpty() || !state.compaction().mayHaveGaps()) {
+            return slice;
+        }
+        try {
+            boolean followsEmpty = false;
+            for (slice.start(cursor); cursor.next(); followsEmpty = cursor.isEmptyBatch()) {
+                if (followsEmpty && cursor.isEmptyBatch()) {
+                    return slice.upTo(cursor.position());
+                }
+            }
+            return slice;
+        } catch (CorruptSegmentException e) {
+            // The reader takes the batches before the damage, and the read that begins there reports it.
+            return slice;
+        } catch (IOException e) {
+            slice.close();
+            throw failure(e, OffsetRange.of(slice.baseOffset()));
         } finally {
             cursor.stop();
         }

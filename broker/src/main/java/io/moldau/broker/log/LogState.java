@@ -178,11 +178,11 @@ final class LogState {
             return;
         }
         try {
-            markDeleted(segments.removeFrom(segments.floor(offset) + 1), limits);
-            Segment last = segments.active();
-            last.unseal();
-            last.truncateTo(cursor, offset);
-            long newEnd = last.endOffset();
+            cut(segments.floor(offset), offset, limits);
+            while (endsAfterGap()) {
+                cut(segments.size() - 2, offset, limits);
+            }
+            long newEnd = segments.active().endOffset();
             // Rebuild producers first: once the end offset is lowered, the next batch may be appended (KAFKA-12153).
             producers.rebuild(segments, cursor, newEnd);
             end = newEnd;
@@ -200,6 +200,23 @@ final class LogState {
             throw context.dir().fail("truncating " + context.partition(), e);
         }
         boundsChanged();
+    }
+
+    /** Makes a segment the last one, and removes its batches from {@code offset} on. */
+    private void cut(int index, long offset, TopicConfig.Segments limits) throws IOException {
+        markDeleted(segments.removeFrom(index + 1), limits);
+        segments.active().unseal();
+        segments.active().truncateTo(cursor, offset);
+    }
+
+    /** Whether compaction has removed the last offsets of the log: no follower could copy up to its end. */
+    private boolean endsAfterGap() {
+        Segment last = segments.active();
+        return last.sizeInBytes() == 0
+                && segments.size() > 1
+                && last.baseOffset() > start
+                && compaction.mayHaveGaps()
+                && integrity.quarantine().isAcceptedGap(OffsetRange.of(last.baseOffset() - 1));
     }
 
     /** Removes everything; the next record gets {@code offset}. */

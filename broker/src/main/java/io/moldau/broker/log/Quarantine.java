@@ -157,6 +157,15 @@ public final class Quarantine {
         }
     }
 
+    /** Replaces the gaps of segments that the cleaner has merged by the one from {@code gapStart} to their end. */
+    void cleaned(OffsetRange merged, long gapStart) {
+        set(
+                damaged,
+                Stream.concat(gaps.stream().filter(gap -> !merged.contains(gap)), Stream.of(merged.from(gapStart)))
+                        .filter(gap -> !gap.isEmpty())
+                        .toList());
+    }
+
     public boolean isAcceptedGap(OffsetRange gap) {
         return gap.isEmpty() || gaps.stream().anyMatch(accepted -> accepted.contains(gap));
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
 import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.protocol.api.ApiException;
@@ -60,10 +61,17 @@ final class LogReading {
         if (mayBeFinal && request.offset() >= end) {
             return ReadResult.nothingNew(log.highWatermark(), log.logStartOffset());
         }
-        return ReadResult.records(
-                log.highWatermark(),
-                log.logStartOffset(),
-                log.read(request.offset(), request.maxBytes(), end, request.minOneBatch()));
+        return ReadResult.records(log.highWatermark(), log.logStartOffset(), slice(log, request, end));
+    }
+
+    /** A follower needs the batches without records as well: they hold the state of producers. */
+    private static LogSlice slice(Log log, ReadRequest request, long end) {
+        if (!(request.reader() instanceof Reader.Consumer consumer)) {
+            return log.read(request.offset(), request.maxBytes(), end, request.minOneBatch());
+        }
+        LogSlice slice = log.readRecords(request.offset(), request.maxBytes(), end, request.minOneBatch());
+        // kafka-go's versions of Fetch end before those that read from followers. Later clients keep full responses.
+        return consumer.mayReadFollowers() ? slice : log.beforeEmptyBatches(slice);
     }
 
     /** Records below the last stable offset, and the aborted transactions among them. */
@@ -71,8 +79,10 @@ final class LogReading {
         ReadResult records = records(log, request, log.lastStableOffset(), true);
         boolean complete = false;
         try {
+            // A transaction whose marker the consumer does not get would hide the later ones of its producer.
+            long from = Math.max(request.offset(), records.slice().baseOffset());
             ReadResult result = records.withTransactions(
-                    records.lastStableOffset(), log.abortedTransactions(request.offset(), records.slice()));
+                    records.lastStableOffset(), log.abortedTransactions(from, records.slice()));
             complete = true;
             return result;
         } finally {

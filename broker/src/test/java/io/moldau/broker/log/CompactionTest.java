@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.log.clean.CleaningResult;
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
@@ -169,7 +170,7 @@ class CompactionTest {
     }
 
     @Test
-    void keepsTheLastBatchOfASegmentWithoutRecords() {
+    void leavesNoEmptyBatchAtTheEndOfASegmentThatOthersFollow() {
         fixture.with("segment.bytes", 100);
         Log log = open();
         append(log, KeyedBatches.of("a=1", "a=2"));
@@ -177,9 +178,36 @@ class CompactionTest {
         append(log, KeyedBatches.of("b=1"));
         clean();
         assertThat(KeyedBatches.records(fixture, log)).containsExactly("2:a=3", "3:b=1");
-        RecordBatch first = KeyedBatches.batches(fixture, log).get(0);
-        assertThat(first.recordCount()).isZero();
-        assertThat(first.lastOffset()).isEqualTo(1);
+        assertThat(KeyedBatches.batches(fixture, log)).allMatch(batch -> batch.recordCount() > 0);
+        assertThat(log.integrity().quarantine().isAcceptedGap(new OffsetRange(0, 2)))
+                .as("an audit knows that nothing is lost there")
+                .isTrue();
+    }
+
+    @Test
+    void keepsTheLastBatchOfACleaningWithoutRecords() {
+        fixture.with("segment.bytes", 100);
+        Log log = open();
+        append(log, KeyedBatches.of("a=1"));
+        append(log, Batches.of(2, 1_000));
+        append(log, KeyedBatches.of("b=1"));
+        clean();
+        assertThat(KeyedBatches.batches(fixture, log).stream()
+                        .map(batch -> batch.lastOffset() + ":" + batch.recordCount()))
+                .containsExactly("0:1", "2:0", "3:1");
+    }
+
+    @Test
+    void aTruncationIntoAGapEndsTheLogAtABatch() {
+        fixture.with("segment.bytes", 100);
+        Log log = open();
+        for (String record : List.of("b=1", "a=1", "a=2", "a=3", "a=4", "c=1")) {
+            append(log, KeyedBatches.of(record));
+        }
+        clean();
+        fixture.run(() -> log.truncateTo(3, fixture.nowMs()));
+        assertThat(log.endOffset()).isEqualTo(1);
+        assertThat(KeyedBatches.records(fixture, log)).containsExactly("0:b=1");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.moldau.broker.log.clean;
 
 import io.moldau.broker.log.producer.LastBatch;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentDraft;
 import io.moldau.config.TopicConfig;
@@ -14,8 +15,13 @@ public interface CleaningTarget {
     /** The last batch of each producer, by producer id; a copy. */
     Map<Long, LastBatch> lastBatches();
 
-    /** Replaces segments of the log with their cleaned copy. */
-    void replace(List<Segment> oldSegments, SegmentDraft draft, TopicConfig.Segments limits) throws IOException;
+    /**
+     * Replaces segments of the log with their cleaned copy.
+     *
+     * @param removedAtEnd the offsets of the batches that the cleaning has removed after the copy's last one
+     */
+    void replace(List<Segment> oldSegments, SegmentDraft draft, OffsetRange removedAtEnd, TopicConfig.Segments limits)
+            throws IOException;
 
     /** The cleaning has succeeded: every segment below {@code offset} is clean, and durable. */
     void cleanedUpTo(long offset);

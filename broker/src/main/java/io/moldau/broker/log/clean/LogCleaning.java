@@ -167,7 +167,8 @@ public final class LogCleaning {
         steps.run(() -> createDraft(group.get(0).baseOffset()), created -> draft = created, created -> {
             var rewrite = new SegmentRewrite(selection, transactions.copy(), created);
             Consumer<Long> next = newStart -> rewriteFrom(newStart, selection, endOffset);
-            copy(group, 0, rewrite, created, () -> finish(group, created, rewrite, next));
+            boolean isLast = group.get(group.size() - 1).endOffset() >= endOffset;
+            copy(group, 0, rewrite, created, () -> finish(group, created, rewrite, isLast, next));
         });
     }
 
@@ -197,20 +198,22 @@ public final class LogCleaning {
                 complete -> copy(group, index + 1, rewrite, into, then));
     }
 
-    private void finish(List<Segment> group, SegmentDraft written, SegmentRewrite rewrite, Consumer<Long> then) {
+    private void finish(
+            List<Segment> group, SegmentDraft written, SegmentRewrite rewrite, boolean isLast, Consumer<Long> then) {
         long lastAppendMs =
                 group.stream().mapToLong(Segment::lastAppendMs).max().orElse(nowMs);
         steps.run(
                 () -> {
-                    rewrite.end();
+                    if (isLast) {
+                        rewrite.keepLastBatch();
+                    }
                     written.finish(lastAppendMs);
                     return written;
                 },
-                finished -> replace(group, finished, rewrite.transactions(), then));
+                finished -> replace(group, finished, rewrite, then));
     }
 
-    private void replace(
-            List<Segment> group, SegmentDraft finished, TransactionOutcomes outcomes, Consumer<Long> then) {
+    private void replace(List<Segment> group, SegmentDraft finished, SegmentRewrite rewrite, Consumer<Long> then) {
         draft = null;
         long startOffset = group.get(0).baseOffset();
         if (!segments.hasSealed(group)) {
@@ -221,12 +224,12 @@ public final class LogCleaning {
             });
             return;
         }
-        transactions = outcomes;
+        transactions = rewrite.transactions();
         long endOffset = group.get(group.size() - 1).endOffset();
         bytesBefore += group.stream().mapToLong(Segment::sizeInBytes).sum();
         bytesAfter += finished.sizeInBytes();
         try {
-            log.replace(group, finished, config.segments());
+            log.replace(group, finished, rewrite.removedAtEnd(), config.segments());
         } catch (IOException e) {
             job.stop(e);
             end(false);

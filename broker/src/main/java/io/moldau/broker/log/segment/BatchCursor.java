@@ -101,6 +101,11 @@ public final class BatchCursor {
         return batch;
     }
 
+    /** Whether the current batch is a header alone, which compaction has left. A damaged header does not count. */
+    public boolean isEmptyBatch() {
+        return sizeInBytes() == RecordBatch.HEADER_SIZE && batch.isCrcValid();
+    }
+
     /** The position of the current batch in the file. */
     public long position() {
         return position;

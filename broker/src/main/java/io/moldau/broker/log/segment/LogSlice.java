@@ -5,6 +5,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,28 +19,36 @@ public final class LogSlice implements AutoCloseable {
     private final long position;
     private final int sizeInBytes;
     private final boolean withheld;
+    private final boolean beginsEmpty;
 
     /** Takes over one reference to the file. */
-    LogSlice(SharedFile file, long baseOffset, long position, int sizeInBytes) {
-        this(file, baseOffset, position, sizeInBytes, false);
+    LogSlice(SharedFile file, long baseOffset, long position, int sizeInBytes, boolean beginsEmpty) {
+        this(file, baseOffset, position, sizeInBytes, false, beginsEmpty);
     }
 
-    private LogSlice(@Nullable SharedFile file, long baseOffset, long position, int sizeInBytes, boolean withheld) {
+    private LogSlice(
+            @Nullable SharedFile file,
+            long baseOffset,
+            long position,
+            int sizeInBytes,
+            boolean withheld,
+            boolean beginsEmpty) {
         this.file = file;
         this.baseOffset = baseOffset;
         this.position = position;
         this.sizeInBytes = sizeInBytes;
         this.withheld = withheld;
+        this.beginsEmpty = beginsEmpty;
     }
 
     /** A slice without bytes: there is nothing to read at {@code offset} yet. Closing it does nothing. */
     public static LogSlice empty(long offset) {
-        return new LogSlice(null, offset, 0, 0, false);
+        return new LogSlice(null, offset, 0, 0, false, false);
     }
 
     /** A slice without bytes, because the next batch is larger than the reader's limit. Closing it does nothing. */
     static LogSlice withheld(long offset) {
-        return new LogSlice(null, offset, 0, 0, true);
+        return new LogSlice(null, offset, 0, 0, true, false);
     }
 
     /** The base offset of the first batch, which may be below the requested offset. */
@@ -58,6 +67,21 @@ public final class LogSlice implements AutoCloseable {
     /** Whether the slice is empty because the first batch is larger than the reader's limit. */
     public boolean isWithheld() {
         return withheld;
+    }
+
+    /** Whether the first batch has no records. */
+    public boolean beginsWithEmptyBatch() {
+        return beginsEmpty;
+    }
+
+    /** Starts a walk over the batches of the slice, which must have bytes and stay open meanwhile. */
+    public void start(BatchCursor cursor) {
+        cursor.start(Objects.requireNonNull(file).file(), position, position + sizeInBytes);
+    }
+
+    /** The slice up to a position in its file. The result is closed in place of this slice. */
+    public LogSlice upTo(long endPosition) {
+        return new LogSlice(file, baseOffset, position, (int) (endPosition - position), withheld, beginsEmpty);
     }
 
     /** The position of the slice in {@link #channel()}. */

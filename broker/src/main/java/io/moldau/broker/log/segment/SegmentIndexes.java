@@ -120,7 +120,10 @@ final class SegmentIndexes {
         if (recent == null) {
             recent = new RecentBatches();
         }
-        recent.add(header.baseOffset(), position);
+        // A read that begins at a batch without records has to see its header.
+        if (header.recordCount() > 0) {
+            recent.add(header.baseOffset(), position);
+        }
         noteTimestamp(header);
         if (bytesSinceEntry > intervalBytes) {
             offsets.maybeAppend(header.lastOffset(), position);

@@ -36,7 +36,7 @@ final class SegmentSearch {
         }
         int recent = batches.shared().takeSuspicion() ? RecentBatches.UNKNOWN : indexes.recentPosition(offset);
         if (recent != RecentBatches.UNKNOWN && recent < end && end - recent <= maxBytes) {
-            return new LogSlice(batches.retain(), offset, recent, end - recent);
+            return new LogSlice(batches.retain(), offset, recent, end - recent, false);
         }
         if (!seek(cursor, offset)) {
             return null;
@@ -51,11 +51,13 @@ final class SegmentSearch {
     LogSlice slice(BatchCursor cursor, int maxBytes, int end, boolean wholeFirstBatch) throws IOException {
         int position = (int) cursor.position();
         long firstOffset = cursor.batch().baseOffset();
+        boolean beginsEmpty = cursor.isEmptyBatch();
         if (maxBytes >= cursor.sizeInBytes()) {
-            return new LogSlice(batches.retain(), firstOffset, position, Math.min(maxBytes, end - position));
+            return new LogSlice(
+                    batches.retain(), firstOffset, position, Math.min(maxBytes, end - position), beginsEmpty);
         }
         return wholeFirstBatch
-                ? new LogSlice(batches.retain(), firstOffset, position, cursor.sizeInBytes())
+                ? new LogSlice(batches.retain(), firstOffset, position, cursor.sizeInBytes(), beginsEmpty)
                 : LogSlice.withheld(firstOffset);
     }
 
@@ -138,6 +140,10 @@ final class SegmentSearch {
     /** Finds the largest timestamp unless it is known. */
     void findMaxTimestamp(BatchCursor cursor) throws IOException {
         if (indexes.isMaxTimestampKnown()) {
+            return;
+        }
+        if (segment.sizeInBytes() == 0) {
+            indexes.readMaxTimestamp();
             return;
         }
         if (indexes.times().entries() == 0 || !lastTimestampHolds(cursor)) {
