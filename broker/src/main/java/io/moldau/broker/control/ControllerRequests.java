@@ -1,6 +1,7 @@
 package io.moldau.broker.control;
 
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.MetadataStore;
@@ -11,6 +12,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogEndsRequest;
 import io.moldau.protocol.message.DescribeLogEndsResponse;
+import io.moldau.protocol.message.DescribeLogEndsResponse.LogEndTopicResult;
 import io.moldau.protocol.message.LeaderAndIsrRequest;
 import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaRequest;
@@ -19,7 +21,9 @@ import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import io.moldau.protocol.runtime.ContainedLoop;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -217,9 +221,19 @@ public final class ControllerRequests {
     private void describe(DescribeLogEndsRequest request, Consumer<ApiMessage> respond) {
         ErrorCode refusal = metadata.check(request.controllerEpoch(), request.brokerEpoch());
         if (refusal == ErrorCode.NONE) {
-            replicas.describeLogEnds(request, respond::accept);
+            replicas.describeLogEnds(request, response -> respond.accept(withTopicIds(response)));
         } else {
             respond.accept(refusal(request, refusal));
         }
+    }
+
+    /** A new controller needs the id of a topic whose node has lost it, also if no replica can answer. */
+    private DescribeLogEndsResponse withTopicIds(DescribeLogEndsResponse response) {
+        List<LogEndTopicResult> topics = new ArrayList<>(response.topics().size());
+        for (LogEndTopicResult topic : response.topics()) {
+            TopicMetadata known = metadata.image().topic(topic.name());
+            topics.add(new LogEndTopicResult(topic.name(), topic.partitions(), known == null ? Uuid.ZERO : known.id()));
+        }
+        return new DescribeLogEndsResponse(response.errorCode(), topics);
     }
 }

@@ -119,7 +119,8 @@ public final class Partition {
     /**
      * Applies the state that the controller has assigned, unless it is outdated.
      *
-     * @return NONE, or why the state was not applied; the checks are in Kafka's order
+     * @return NONE, or why the state was not applied; the checks are in Kafka's order. FENCED_LEADER_EPOCH asks the
+     *     controller for an epoch above those in the log
      */
     ErrorCode apply(PartitionState assigned) {
         if (assigned.leaderEpoch() <= role().leaderEpoch()) {
@@ -130,6 +131,15 @@ public final class Partition {
         }
         if (assigned.partitionEpoch() < role().partitionEpoch()) {
             return ErrorCode.NONE;
+        }
+        if (assigned.leader() == ports.brokerId()
+                && assigned.leaderEpoch() < log.epochs().latestEpoch()) {
+            LOG.warn(
+                    "{}: does not lead, because the log has the higher leader epoch {}: the metadata is older than the log",
+                    ports.position(log, assigned.leaderEpoch()),
+                    log.epochs().latestEpoch());
+            becomeUnassigned();
+            return ErrorCode.FENCED_LEADER_EPOCH;
         }
         try {
             if (assigned.leader() == ports.brokerId()) {

@@ -17,8 +17,10 @@ import io.moldau.protocol.message.LeaderAndIsrResponse.LeaderAndIsrPartitionErro
 import io.moldau.protocol.message.LeaderAndIsrResponse.LeaderAndIsrTopicError;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.StopReplicaResponse.StopReplicaPartitionError;
+import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Builds responses to the controller from one result per partition. Stateless. */
@@ -66,20 +68,27 @@ final class ReplicaResponses {
         int next = 0;
         for (LogEndTopic topic : request.topics()) {
             int end = next + topic.partitions().size();
-            topics.add(new LogEndTopicResult(topic.name(), ends.subList(next, end)));
+            topics.add(new LogEndTopicResult(topic.name(), ends.subList(next, end), Uuid.ZERO));
             next = end;
         }
         return DescribeLogEndsResponse.builder().topics(topics).build();
     }
 
+    static LogEndPartitionResult logEnd(int partition, @Nullable Partition replica) {
+        return logEnd(partition, replica, true);
+    }
+
     /**
-     * Where the log of one replica ends. On the partition's loop.
+     * Where the log of one replica ends, and of which topic it is. On the partition's loop.
      *
      * @param replica null if this broker does not have it
+     * @param mayHideLogs whether a log directory has failed or may not be mounted: a missing log may be in it
      */
-    static LogEndPartitionResult logEnd(int partition, @Nullable Partition replica) {
+    static LogEndPartitionResult logEnd(int partition, @Nullable Partition replica, boolean mayHideLogs) {
         LogEndPartitionResult.Builder result = LogEndPartitionResult.builder().partition(partition);
-        if (replica == null || !replica.log().dir().isOnline()) {
+        if (replica == null && !mayHideLogs) {
+            return result.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()).build();
+        } else if (replica == null || !replica.log().dir().isOnline()) {
             return result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()).build();
         }
         Log log = replica.log();
@@ -89,6 +98,9 @@ final class ReplicaResponses {
                         isEmpty ? LeaderEpochs.NO_EPOCH : log.epochs().epochFor(log.endOffset() - 1))
                 .endOffset(log.endOffset())
                 .minInSyncReplicas(log.config().minInSyncReplicas())
+                .topicId(Objects.requireNonNullElse(log.topicId(), Uuid.ZERO))
+                .highestLeaderEpoch(log.epochs().latestEpoch())
+                .highWatermark(log.highWatermark())
                 .build();
     }
 }

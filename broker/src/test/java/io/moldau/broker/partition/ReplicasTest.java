@@ -147,11 +147,15 @@ class ReplicasTest {
                                                 .lastLeaderEpoch(3)
                                                 .endOffset(5)
                                                 .minInSyncReplicas(1)
+                                                .topicId(TOPIC_ID)
+                                                .highestLeaderEpoch(7)
+                                                .highWatermark(5)
                                                 .build(),
                                         LogEndPartitionResult.builder()
                                                 .partition(1)
                                                 .errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code())
-                                                .build()))))
+                                                .build()),
+                                Uuid.ZERO)))
                         .build());
     }
 

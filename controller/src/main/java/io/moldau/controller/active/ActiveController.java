@@ -10,7 +10,6 @@ import io.moldau.controller.policy.ConfigChange;
 import io.moldau.controller.policy.ControllerFailover;
 import io.moldau.controller.policy.Decision;
 import io.moldau.controller.policy.ElectLeaders;
-import io.moldau.controller.policy.ElectionType;
 import io.moldau.controller.policy.LeaderBalance;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.StoredTopic;
@@ -56,6 +55,7 @@ final class ActiveController implements Publisher.Listener {
     private final ZkReassignments zkReassignments;
     private final IsrNotifications isrNotifications;
     private final UncleanRecoveries uncleanRecoveries;
+    private final UncleanElections uncleanElections;
     private final OfflineReplicas offlineReplicas;
     private final Suspects suspects;
     private boolean ready;
@@ -89,9 +89,11 @@ final class ActiveController implements Publisher.Listener {
         this.reassignments = new Reassignments(decisions);
         this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);
         this.isrNotifications = new IsrNotifications(reads, decisions);
-        this.uncleanRecoveries =
-                new UncleanRecoveries(decisions, context.publisher(), context.loop(), context.clock(), lifetime);
-        this.offlineReplicas = new OfflineReplicas(reads, decisions, unclean(), uncleanRecoveries::recheck);
+        LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), lifetime);
+        this.uncleanRecoveries = new UncleanRecoveries(decisions, logEnds, context.loop(), context.clock(), lifetime);
+        this.uncleanElections = new UncleanElections(
+                decisions, logEnds, context.loop(), context.leaders().unclean());
+        this.offlineReplicas = new OfflineReplicas(reads, decisions, this::compareLogs);
         this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::readBrokers);
     }
 
@@ -106,6 +108,10 @@ final class ActiveController implements Publisher.Listener {
 
     Reassignments reassignments() {
         return reassignments;
+    }
+
+    UncleanElections uncleanElections() {
+        return uncleanElections;
     }
 
     TopicDeletionManager deletions() {
@@ -154,7 +160,7 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "all topics",
-                image -> ControllerFailover.adoptTopics(image, topics, context.random(), unclean()));
+                image -> ControllerFailover.adoptTopics(image, topics, context.random()));
         updateBrokers("brokers that may have lost writes", image -> brokers, this::watchAll);
         reassignments.resume();
         ready = true;
@@ -177,8 +183,10 @@ final class ActiveController implements Publisher.Listener {
         offlineReplicas.watch();
     }
 
-    private boolean unclean() {
-        return context.leaders().unclean();
+    /** Looks for leaders of the partitions that have no live in-sync replica. */
+    private void compareLogs() {
+        uncleanRecoveries.recheck();
+        uncleanElections.recheck();
     }
 
     /** Probes a broker that reportedly refuses connections. */
@@ -205,6 +213,7 @@ final class ActiveController implements Publisher.Listener {
     @Override
     public void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
         offlineReplicas.onReplicaResponse(broker, response);
+        uncleanRecoveries.onReplicaResponse(broker, response);
     }
 
     @Override
@@ -218,7 +227,12 @@ final class ActiveController implements Publisher.Listener {
             decisions.submit(
                     ControllerEvent.TOPIC_UNCLEAN_ELECTION_ENABLE,
                     "settings of " + entity.path(),
-                    image -> ConfigChange.decide(image, entity, config, unclean()));
+                    image -> ConfigChange.decide(image, entity, config),
+                    uncleanChanged -> {
+                        if (uncleanChanged.orElse(false)) {
+                            uncleanElections.recheck();
+                        }
+                    });
         }
     }
 
@@ -233,9 +247,7 @@ final class ActiveController implements Publisher.Listener {
 
     private Decision<Map<TopicPartition, Result<Integer>>> balance(ClusterImage image) {
         return ElectLeaders.decide(
-                image,
-                ElectionType.PREFERRED,
-                LeaderBalance.imbalanced(image, context.leaders().imbalancePercent()));
+                image, LeaderBalance.imbalanced(image, context.leaders().imbalancePercent()));
     }
 
     private void onApplied(ClusterImage image) {
@@ -268,7 +280,7 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,
                 event,
-                image -> BrokerChange.decide(image, suspects.without(registered.apply(image)), unclean()),
+                image -> BrokerChange.decide(image, suspects.without(registered.apply(image))),
                 stored -> stored.ifPresent(withoutIsr -> {
                     if (!withoutIsr.isEmpty()) {
                         LOG.warn(
@@ -276,7 +288,7 @@ final class ActiveController implements Publisher.Listener {
                                         + " one with the longest log leads: {}",
                                 withoutIsr);
                     }
-                    uncleanRecoveries.recheck();
+                    compareLogs();
                     done.run();
                 }));
     }

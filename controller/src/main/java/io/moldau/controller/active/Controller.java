@@ -15,11 +15,13 @@ import io.moldau.controller.policy.IsrChangeResult;
 import io.moldau.controller.policy.NewPartitions;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.PartitionCreation;
+import io.moldau.controller.policy.PartitionOverride;
 import io.moldau.controller.policy.Reassignment;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicCreation;
 import io.moldau.controller.policy.TopicDeletion;
 import io.moldau.controller.policy.TopicReference;
+import io.moldau.controller.policy.UncleanElection;
 import io.moldau.controller.store.ProducerIdBlock;
 import io.moldau.controller.store.ProducerIdBlocks;
 import io.moldau.controller.store.SessionEvent;
@@ -221,11 +223,29 @@ public final class Controller {
             ElectionType type,
             Optional<List<TopicPartition>> partitions,
             Consumer<Optional<Map<TopicPartition, Result<Integer>>>> callback) {
-        submit(
-                ControllerEvent.MANUAL_LEADER_BALANCE,
-                "election of leaders",
-                image -> ElectLeaders.decide(image, type, partitions.orElseGet(image::allPartitions)),
-                callback);
+        if (type == ElectionType.UNCLEAN) {
+            whenActive(
+                    callback,
+                    now -> now.uncleanElections()
+                            .request(partitions.orElseGet(now.decisions().image()::allPartitions), callback));
+        } else {
+            submit(
+                    ControllerEvent.MANUAL_LEADER_BALANCE,
+                    "election of leaders",
+                    image -> ElectLeaders.decide(image, partitions.orElseGet(image::allPartitions)),
+                    callback);
+        }
+    }
+
+    /** Says where the logs of these partitions end, and which of them an unclean election would choose now. */
+    public void describeElection(
+            List<TopicPartition> partitions, Consumer<Optional<Map<TopicPartition, UncleanElection.Plan>>> callback) {
+        whenActive(callback, now -> now.uncleanElections().describe(partitions, callback));
+    }
+
+    /** Sets the replicas and the leader of a partition as an operator orders. The result holds the new leader epoch. */
+    public void overridePartition(PartitionOverride order, Consumer<Optional<Result<Integer>>> callback) {
+        submit(ControllerEvent.MANUAL_LEADER_BALANCE, "override of " + order.partition(), order::decide, callback);
     }
 
     /**
@@ -303,11 +323,15 @@ public final class Controller {
             String name,
             Function<ClusterImage, Decision<R>> policy,
             Consumer<Optional<R>> callback) {
+        whenActive(callback, now -> now.decisions().request(kind, name, policy, callback));
+    }
+
+    private <R> void whenActive(Consumer<Optional<R>> callback, Consumer<ActiveController> request) {
         context.loop().run(() -> {
             if (active == null || !active.isReady() || active.decisions().full()) {
                 callback.accept(Optional.empty());
             } else {
-                active.decisions().request(kind, name, policy, callback);
+                request.accept(active);
             }
         });
     }

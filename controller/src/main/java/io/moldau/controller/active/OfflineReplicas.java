@@ -33,14 +33,14 @@ final class OfflineReplicas {
 
     private final EpochReads reads;
     private final Decisions decisions;
-    private final boolean uncleanByDefault;
+
     private final Runnable onOffline;
 
     /** @param onOffline runs when further replicas have gone offline */
-    OfflineReplicas(EpochReads reads, Decisions decisions, boolean uncleanByDefault, Runnable onOffline) {
+    OfflineReplicas(EpochReads reads, Decisions decisions, Runnable onOffline) {
         this.reads = reads;
         this.decisions = decisions;
-        this.uncleanByDefault = uncleanByDefault;
+
         this.onOffline = onOffline;
     }
 
@@ -105,7 +105,7 @@ final class OfflineReplicas {
             decisions.submit(
                     ControllerEvent.LEADER_AND_ISR_RESPONSE,
                     "replicas of broker " + broker.id(),
-                    image -> OfflineReplicaChange.decide(image, broker, failed, working, uncleanByDefault),
+                    image -> OfflineReplicaChange.decide(image, broker, failed, working),
                     done -> done.filter(lost -> !lost.isEmpty()).ifPresent(lost -> {
                         LOG.warn(
                                 "{} replicas of broker {} are offline, their log directory failed: {}",

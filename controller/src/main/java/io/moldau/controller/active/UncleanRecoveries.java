@@ -1,17 +1,16 @@
 package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.cluster.ClusterImage;
-import io.moldau.controller.policy.Decision;
+import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.policy.LogEnds;
 import io.moldau.controller.policy.UncleanRecovery;
-import io.moldau.controller.policy.UncleanRecovery.LogEnd;
-import io.moldau.controller.publish.Publisher;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.DescribeLogEndsResponse;
+import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ final class UncleanRecoveries {
     private static final int MAX_WAIT_MS = 300_000;
 
     private final Decisions decisions;
-    private final Publisher publisher;
+    private final LogEndRequests requests;
     private final Loop loop;
     private final Clock clock;
     private final Lifetime lifetime;
@@ -41,13 +40,12 @@ final class UncleanRecoveries {
     /** When each partition began to wait for replicas outside its last known ISR, on the monotonic clock. */
     private final Map<TopicPartition, Long> sinceMs = new HashMap<>();
 
-    /** The responses to the latest requests. Earlier responses are ignored: a broker may have restarted since. */
-    private Map<Integer, Map<TopicPartition, LogEnd>> logs = new HashMap<>();
+    private int round;
 
     /** @param lifetime of the controller epoch */
-    UncleanRecoveries(Decisions decisions, Publisher publisher, Loop loop, Clock clock, Lifetime lifetime) {
+    UncleanRecoveries(Decisions decisions, LogEndRequests requests, Loop loop, Clock clock, Lifetime lifetime) {
         this.decisions = decisions;
-        this.publisher = publisher;
+        this.requests = requests;
         this.loop = loop;
         this.clock = clock;
         this.lifetime = lifetime;
@@ -55,20 +53,40 @@ final class UncleanRecoveries {
 
     /** To be called when brokers have come or gone, or replicas have gone offline. */
     void recheck() {
-        ClusterImage image = decisions.image();
-        Map<Integer, Map<TopicPartition, LogEnd>> answers = new HashMap<>();
-        logs = answers;
-        Map<Integer, List<TopicPartition>> toCompare = UncleanRecovery.logsToCompare(image);
+        Map<Integer, List<TopicPartition>> toCompare = UncleanRecovery.logsToCompare(decisions.image());
         await(toCompare.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
-        toCompare.forEach((id, partitions) -> {
-            BrokerRegistration broker = image.brokers().get(id);
-            if (broker != null) {
-                publisher.describeLogEnds(image, broker, partitions, response -> {
-                    answers.put(id, logEnds(broker, response));
-                    elect(partitions, answers);
-                });
+        int thisRound = ++round;
+        requests.ask(toCompare, (id, logs) -> elect(toCompare.getOrDefault(id, List.of()), logs, thisRound));
+    }
+
+    /** Looks for leaders that refuse their epoch because their log has a higher one. */
+    void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
+        List<TopicPartition> refused = new ArrayList<>(0);
+        for (LeaderAndIsrResponse.LeaderAndIsrTopicError errors : response.topics()) {
+            TopicImage topic = decisions.image().topic(errors.topicId());
+            for (LeaderAndIsrResponse.LeaderAndIsrPartitionError partition : errors.partitionErrors()) {
+                if (topic != null && partition.errorCode() == ErrorCode.FENCED_LEADER_EPOCH.code()) {
+                    refused.add(new TopicPartition(topic.name(), partition.partitionIndex()));
+                }
             }
-        });
+        }
+        if (!refused.isEmpty() && broker.isMoldau()) {
+            requests.ask(Map.of(broker.id(), refused), (id, logs) -> raiseEpochs(id, refused, logs));
+        }
+    }
+
+    private void raiseEpochs(int brokerId, List<TopicPartition> refused, LogEnds logs) {
+        decisions.submit(
+                ControllerEvent.LEADER_ELECTION,
+                "leader epochs that broker " + brokerId + " refuses",
+                image -> UncleanRecovery.afterRefusal(image, brokerId, refused, logs),
+                raised -> raised.filter(stale -> !stale.isEmpty()).ifPresent(stale -> {
+                    LOG.warn(
+                            "the logs of broker {} are newer than the metadata: raises the leader epochs of {}",
+                            brokerId,
+                            stale);
+                    recheck();
+                }));
     }
 
     /** Asks again when the partitions have waited long enough. */
@@ -86,38 +104,23 @@ final class UncleanRecoveries {
         return nowMs - sinceMs.getOrDefault(partition, nowMs) >= MAX_WAIT_MS;
     }
 
-    private static Map<TopicPartition, LogEnd> logEnds(BrokerRegistration broker, DescribeLogEndsResponse response) {
-        Map<TopicPartition, LogEnd> logEnds = new HashMap<>();
-        if (response.errorCode() != ErrorCode.NONE.code()) {
-            LOG.warn("broker {} does not say where its logs end: {}", broker.id(), ErrorCode.of(response.errorCode()));
-        }
-        response.topics()
-                .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.errorCode() == ErrorCode.NONE.code())
-                        .forEach(partition -> logEnds.put(
-                                new TopicPartition(topic.name(), partition.partition()),
-                                new LogEnd(
-                                        partition.lastLeaderEpoch(),
-                                        partition.endOffset(),
-                                        partition.minInSyncReplicas()))));
-        return logEnds;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // each check has a map of its own
-    private void elect(List<TopicPartition> partitions, Map<Integer, Map<TopicPartition, LogEnd>> answers) {
+    private void elect(List<TopicPartition> partitions, LogEnds logs, int ofRound) {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,
                 "the longest logs of " + partitions.size() + " partitions",
-                image -> logs == answers
-                        ? UncleanRecovery.decide(image, partitions, answers, this::hasWaited)
-                        : Decision.none(Map.<TopicPartition, Integer>of()),
-                elected -> elected.filter(leaders -> !leaders.isEmpty()).ifPresent(leaders -> {
-                    answers.values().forEach(logEnds -> logEnds.keySet().removeAll(leaders.keySet()));
-                    sinceMs.keySet().removeAll(leaders.keySet());
-                    LOG.warn(
-                            "every in-sync replica had crashed with its machine: the longest log leads, and records that"
-                                    + " no disk has are lost: {}",
-                            leaders);
+                image -> UncleanRecovery.decide(image, partitions, logs, this::hasWaited),
+                elected -> elected.ifPresent(leaders -> {
+                    if (!leaders.isEmpty()) {
+
+                        sinceMs.keySet().removeAll(leaders.keySet());
+                        LOG.warn(
+                                "every in-sync replica had crashed with its machine: the longest log leads, and records that"
+                                        + " no disk has are lost: {}",
+                                leaders);
+                    }
+                    if (ofRound == round && logs.needsRepeating(decisions.image(), partitions)) {
+                        recheck();
+                    }
                 }));
     }
 }

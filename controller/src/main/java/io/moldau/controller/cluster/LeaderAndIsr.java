@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param leaderEpoch raised by each decision of a controller, but not by an ISR change that the leader proposed; starts
  *     at 0
  * @param isr the in-sync replicas. The last one stays in it when it dies; it is empty only when that one may have lost
- *     records
+ *     records, or an operator has suspended the partition
  * @param partitionEpoch raised by each write; starts at 0
  * @param controllerEpoch of the controller that decided this
  * @param lastInSync the replicas that have left the ISR since one of them may have lost records in a crash. Cleared
@@ -84,6 +84,28 @@ public record LeaderAndIsr(
                 LeaderRecoveryState.RECOVERING,
                 partitionEpoch + 1,
                 byControllerEpoch);
+    }
+
+    /** The same state with a leader epoch that is higher than {@code epoch}. */
+    public LeaderAndIsr above(int epoch) {
+        return new LeaderAndIsr(
+                leader,
+                Math.max(leaderEpoch, epoch + 1),
+                isr,
+                recoveryState,
+                partitionEpoch,
+                controllerEpoch,
+                lastInSync);
+    }
+
+    /** The state without a leader and without any replica that is known to be in sync: only an operator elects one. */
+    public LeaderAndIsr suspended(int byControllerEpoch) {
+        return next(NO_LEADER, List.of(), byControllerEpoch, false);
+    }
+
+    /** Whether the partition waits for an operator, see {@link #suspended}. */
+    public boolean isSuspended() {
+        return !hasLeader() && isr.isEmpty() && lastInSync.isEmpty();
     }
 
     /**

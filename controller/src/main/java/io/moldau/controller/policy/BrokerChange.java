@@ -25,8 +25,7 @@ public final class BrokerChange {
      *
      * @param live every broker that is registered and can be reached, by id
      */
-    public static Decision<List<TopicPartition>> decide(
-            ClusterImage image, Map<Integer, BrokerRegistration> live, boolean uncleanByDefault) {
+    public static Decision<List<TopicPartition>> decide(ClusterImage image, Map<Integer, BrokerRegistration> live) {
         List<ClusterChange> gone = new ArrayList<>();
         for (BrokerRegistration known : image.brokers().values()) {
             BrokerRegistration now = live.get(known.id());
@@ -43,26 +42,23 @@ public final class BrokerChange {
         }
         Decision.Builder builder = new Decision.Builder();
         List<TopicPartition> withoutIsr = new ArrayList<>(0);
-        ClusterImage next = apply(builder, image, gone, uncleanByDefault);
+        ClusterImage next = apply(builder, image, gone);
         for (BrokerRegistration broker : appeared) {
             if (broker.lostWrites()) {
                 next = ReelectAll.removeFromIsrs(builder, next, broker.id(), withoutIsr);
             }
         }
-        apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList(), uncleanByDefault);
+        apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList());
         return builder.answer(withoutIsr);
     }
 
     private static ClusterImage apply(
-            Decision.Builder builder,
-            ClusterImage image,
-            List<? extends ClusterChange> changes,
-            boolean uncleanByDefault) {
+            Decision.Builder builder, ClusterImage image, List<? extends ClusterChange> changes) {
         if (changes.isEmpty()) {
             return image;
         }
         changes.forEach(builder::change);
         ClusterImage next = ClusterDelta.on(image, List.copyOf(changes)).apply(image);
-        return ReelectAll.reelect(builder, next, uncleanByDefault);
+        return ReelectAll.reelect(builder, next);
     }
 }

@@ -14,21 +14,18 @@ public final class ConfigChange {
     private ConfigChange() {}
 
     /**
-     * Puts the stored settings of one entity into the image, and elects leaders where they now allow it.
+     * Puts the stored settings of one entity into the image, and answers whether that of unclean elections changed.
      *
      * @param config the settings of {@code entity} as they are now stored; empty when it has none any more
      */
     public static Decision<Boolean> decide(
-            ClusterImage image, ConfigEntity entity, Optional<Map<String, String>> config, boolean uncleanByDefault) {
+            ClusterImage image, ConfigEntity entity, Optional<Map<String, String>> config) {
         if (config.equals(Optional.ofNullable(image.configs().get(entity)))) {
-            return Decision.none(true);
+            return Decision.none(false);
         }
         Decision.Builder builder = new Decision.Builder()
                 .change(config.isPresent() ? new ConfigSet(entity, config.get()) : new ConfigRemoved(entity));
         Optional<Boolean> before = TopicConfig.uncleanLeaderElection(image.config(entity));
-        if (!before.equals(TopicConfig.uncleanLeaderElection(config.orElse(Map.of())))) {
-            ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
-        }
-        return builder.answer(true);
+        return builder.answer(!before.equals(TopicConfig.uncleanLeaderElection(config.orElse(Map.of()))));
     }
 }

@@ -42,10 +42,9 @@ public final class ControllerFailover {
      * Adds all topics and elects their leaders in one decision, so that brokers learn of no leader that is about to
      * change.
      */
-    public static Decision<Boolean> adoptTopics(
-            ClusterImage image, List<StoredTopic> topics, RandomGenerator random, boolean uncleanByDefault) {
+    public static Decision<Boolean> adoptTopics(ClusterImage image, List<StoredTopic> topics, RandomGenerator random) {
         Decision.Builder builder = TopicAdoption.draft(image, topics, random);
-        ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
+        ReelectAll.reelect(builder, builder.appliedTo(image));
         return builder.answer(true);
     }
 }

@@ -5,7 +5,7 @@ public enum ElectionType {
     /** The first of the replicas, if it is in sync. */
     PREFERRED(0),
 
-    /** Any live replica of a partition without a leader: records may be lost. */
+    /** The longest log among the live replicas of a partition without a leader: records may be lost. */
     UNCLEAN(1);
 
     private final byte id;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Elects a partition's leader: the first live replica that is in sync. Only an unclean election chooses another
- * replica.
+ * Elects a partition's leader: the first live replica that is in sync. Only {@link UncleanElection} and
+ * {@link UncleanRecovery} choose another replica.
  */
 final class LeaderElection {
 
@@ -36,21 +36,19 @@ final class LeaderElection {
      *
      * @param active the live brokers that are not in controlled shutdown: one of the others is elected only where no
      *     active one can be
-     * @param uncleanAllowed whether a live replica outside the ISR may lead when no other can (KIP-106)
      */
     static Optional<LeaderAndIsr> reelect(
-            PartitionImage partition,
-            IntPredicate live,
-            IntPredicate active,
-            boolean uncleanAllowed,
-            int controllerEpoch) {
+            PartitionImage partition, IntPredicate live, IntPredicate active, int controllerEpoch) {
+
         LeaderAndIsr now = partition.leadership();
         if (now == null) {
             return Optional.empty();
         }
         List<Integer> liveIsr = now.isr().stream().filter(live::test).toList();
         if (liveIsr.isEmpty()) {
-            return withoutLiveIsr(partition, now, live, uncleanAllowed, controllerEpoch);
+            return now.hasLeader()
+                    ? Optional.of(now.next(LeaderAndIsr.NO_LEADER, now.isr(), controllerEpoch))
+                    : Optional.empty();
         }
         boolean leaderStays = now.hasLeader() && liveIsr.contains(now.leader());
         if (leaderStays && liveIsr.size() == now.isr().size()) {
@@ -104,26 +102,5 @@ final class LeaderElection {
 
     private static Optional<Integer> firstOf(List<Integer> replicas, IntPredicate wanted) {
         return replicas.stream().filter(wanted::test).findFirst();
-    }
-
-    private static Optional<LeaderAndIsr> withoutLiveIsr(
-            PartitionImage partition,
-            LeaderAndIsr now,
-            IntPredicate live,
-            boolean uncleanAllowed,
-            int controllerEpoch) {
-        if (uncleanAllowed) {
-            Optional<Integer> unclean = firstOf(
-                            partition.replicas(),
-                            id -> live.test(id) && now.lastInSync().contains(id))
-                    .or(() -> firstOf(partition.replicas(), live));
-            if (unclean.isPresent()) {
-                return Optional.of(now.uncleanly(unclean.get(), controllerEpoch));
-            }
-        }
-        if (!now.hasLeader()) {
-            return Optional.empty();
-        }
-        return Optional.of(now.next(LeaderAndIsr.NO_LEADER, now.isr(), controllerEpoch));
     }
 }

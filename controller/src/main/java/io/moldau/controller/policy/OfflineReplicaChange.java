@@ -35,11 +35,7 @@ public final class OfflineReplicaChange {
      * @param working the replicas that it serves
      */
     public static Decision<List<TopicPartition>> decide(
-            ClusterImage image,
-            BrokerRegistration broker,
-            List<TopicPartition> failed,
-            List<TopicPartition> working,
-            boolean uncleanByDefault) {
+            ClusterImage image, BrokerRegistration broker, List<TopicPartition> failed, List<TopicPartition> working) {
         BrokerRegistration now = image.brokers().get(broker.id());
         if (now == null || now.epoch() != broker.epoch()) {
             return Decision.none(List.of());
@@ -55,7 +51,7 @@ public final class OfflineReplicaChange {
         Decision.Builder builder = new Decision.Builder()
                 .change(new ReplicasReported(broker.id(), lost, false))
                 .change(new ReplicasReported(broker.id(), back, true));
-        ReelectAll.reelect(builder, builder.appliedTo(image), uncleanByDefault);
+        ReelectAll.reelect(builder, builder.appliedTo(image));
         return builder.answer(lost);
     }
 }

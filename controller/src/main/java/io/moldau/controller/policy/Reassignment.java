@@ -127,7 +127,7 @@ public final class Reassignment {
         if (target.isEmpty() && now.isSettled()) {
             return Result.rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, "the partition is not being reassigned");
         }
-        Optional<String> problem = target.flatMap(replicas -> problemOf(replicas, now));
+        Optional<String> problem = target.flatMap(replicas -> problemOf(image, replicas, now));
         if (problem.isPresent()) {
             return Result.rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem.get());
         }
@@ -144,7 +144,7 @@ public final class Reassignment {
         return Result.of(true);
     }
 
-    private Optional<String> problemOf(List<Integer> target, Assignment now) {
+    static Optional<String> problemOf(ClusterImage image, List<Integer> target, Assignment now) {
         if (target.isEmpty()) {
             return Optional.of("a partition needs at least one replica");
         } else if (new HashSet<>(target).size() != target.size()) {

@@ -1,10 +1,8 @@
 package io.moldau.controller.policy;
 
-import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ClusterChange.PartitionsSet;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
-import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
@@ -19,15 +17,8 @@ final class ReelectAll {
 
     private ReelectAll() {}
 
-    /**
-     * Adds the elections to {@code builder} and returns the image after them.
-     *
-     * @param uncleanByDefault whether the controller's properties allow unclean leader election; dynamic settings of
-     *     the topic, the controller or all brokers take precedence
-     */
-    static ClusterImage reelect(Decision.Builder builder, ClusterImage image, boolean uncleanByDefault) {
-        boolean uncleanForAll = unclean(image, ConfigEntity.defaultBroker(), uncleanByDefault);
-        boolean uncleanHere = unclean(image, ConfigEntity.broker(image.controllerId()), uncleanForAll);
+    /** Adds the elections to {@code builder} and returns the image after them. */
+    static ClusterImage reelect(Decision.Builder builder, ClusterImage image) {
         return change(
                 builder,
                 image,
@@ -35,12 +26,7 @@ final class ReelectAll {
                         partition,
                         image.canServe(topic, partition.partition()),
                         image.canLead(topic, partition.partition()),
-                        unclean(image, ConfigEntity.topic(topic), uncleanHere),
                         image.controllerEpoch()));
-    }
-
-    private static boolean unclean(ClusterImage image, ConfigEntity entity, boolean otherwise) {
-        return TopicConfig.uncleanLeaderElection(image.config(entity)).orElse(otherwise);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.moldau.controller.policy;
 
 import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.cluster.ClusterChange.PartitionsSet;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
@@ -9,7 +8,6 @@ import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,34 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Decides on partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
  * records. Once all of them are back, the replica with the longest log becomes the leader (KIP-966, strategy
  * "Balanced"): it has every committed record that any of them still has. The controller also waits for the other
- * replicas, but not forever.
+ * replicas, but not forever. A missing log, or that of another topic of the same name, neither delays nor wins.
  */
 public final class UncleanRecovery {
-
-    /**
-     * Where the log of a replica ends.
-     *
-     * @param lastLeaderEpoch of the last batch; −1 if the log is empty
-     * @param endOffset exclusive
-     * @param minInSyncReplicas as configured for the topic
-     */
-    public record LogEnd(int lastLeaderEpoch, long endOffset, int minInSyncReplicas) {
-
-        private static final int NO_EPOCH = -1;
-
-        /**
-         * The longer of two logs has the higher epoch or, if these are equal, the higher offset. Retention deletes only
-         * committed records, so that the end of an empty log counts whatever epoch the deleted ones had.
-         *
-         * @param newestEpoch the highest of the compared epochs
-         */
-        private static Comparator<LogEnd> byLength(int newestEpoch) {
-            return Comparator.comparingInt(
-                            (LogEnd end) -> end.lastLeaderEpoch == NO_EPOCH ? newestEpoch : end.lastLeaderEpoch)
-                    .thenComparingLong(LogEnd::endOffset)
-                    .thenComparingInt(LogEnd::lastLeaderEpoch);
-        }
-    }
 
     private UncleanRecovery() {}
 
@@ -61,7 +34,7 @@ public final class UncleanRecovery {
         for (TopicImage topic : image.topics().values()) {
             if (!image.deleting().contains(topic.name())) {
                 for (PartitionImage partition : topic.partitions().values()) {
-                    replicasToCompare(image, topic.name(), partition)
+                    replicasToCompare(image, partition)
                             .forEach(id -> byBroker.computeIfAbsent(id, broker -> new ArrayList<>())
                                     .add(new TopicPartition(topic.name(), partition.partition())));
                 }
@@ -73,45 +46,65 @@ public final class UncleanRecovery {
     /**
      * Elects leaders for the partitions whose log ends are all known. The answer holds the new leaders.
      *
-     * @param logs of each broker that has answered
      * @param hasWaited whether a partition has waited long enough for replicas outside its last known ISR
      */
     public static Decision<Map<TopicPartition, Integer>> decide(
             ClusterImage image,
             Collection<TopicPartition> partitions,
-            Map<Integer, Map<TopicPartition, LogEnd>> logs,
+            LogEnds logs,
             Predicate<TopicPartition> hasWaited) {
-        Decision.Builder builder = new Decision.Builder();
+        LeaderChanges changes = new LeaderChanges();
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
-        Map<String, List<PartitionImage>> changed = new LinkedHashMap<>();
         for (TopicPartition key : partitions) {
             PartitionImage partition = Reassignment.find(image, key);
-            Optional<Integer> leader = partition == null || !(isComplete(image, partition) || hasWaited.test(key))
-                    ? Optional.empty()
-                    : longest(image, key, partition, logs);
-            if (partition != null && leader.isPresent()) {
-                LeaderAndIsr next =
-                        Objects.requireNonNull(partition.leadership()).uncleanly(leader.get(), image.controllerEpoch());
-                builder.write(PartitionWrites.update(key.topic(), key.partition(), next));
-                changed.computeIfAbsent(key.topic(), topic -> new ArrayList<>()).add(partition.with(next));
-                leaders.put(key, leader.get());
+            if (partition != null && (isComplete(image, partition) || hasWaited.test(key))) {
+                elect(image, key, partition, logs).ifPresent(next -> {
+                    changes.add(key, partition, next);
+                    leaders.put(key, next.leader());
+                });
             }
         }
-        changed.forEach((topic, elected) -> builder.change(new PartitionsSet(topic, elected, false)));
-        return builder.answer(leaders);
+        return changes.answer(leaders);
+    }
+
+    /**
+     * Decides on partitions whose leader refuses its epoch, because its log has a higher one: the store has gone back
+     * in time, so its ISR proves nothing either. The partitions lose their ISR and recover. A leader stays, with an
+     * epoch above its log, where no other log can be compared. The answer holds the changed partitions.
+     */
+    public static Decision<List<TopicPartition>> afterRefusal(
+            ClusterImage image, int brokerId, Collection<TopicPartition> refused, LogEnds logs) {
+        LeaderChanges changes = new LeaderChanges();
+        List<TopicPartition> stale = new ArrayList<>();
+        for (TopicPartition key : refused) {
+            PartitionImage partition = Reassignment.find(image, key);
+            LeaderAndIsr now = partition == null ? null : partition.leadership();
+            LogEnd log = logs.of(image, brokerId, key);
+            if (partition != null && now != null && now.leader() == brokerId && log != null && log.isNewerThan(now)) {
+                boolean comparable = partition.replicas().size() > 1
+                        && now.isr().stream()
+                                .allMatch(id -> isMoldau(image.brokers().get(id)));
+                LeaderAndIsr next = comparable
+                        ? now.afterLostWrites(LeaderAndIsr.NO_LEADER, List.of(), image.controllerEpoch())
+                        : now.next(brokerId, now.isr(), image.controllerEpoch());
+                changes.add(key, partition, next.above(LogEnd.usedEpoch(now, List.of(log))));
+                stale.add(key);
+            }
+        }
+        return changes.answer(stale);
     }
 
     /**
      * The live replicas of a partition without an in-sync replica, the preferred leader first; none while a member of
      * the last known ISR is missing. Other replicas count as well: they may still have records that the ISR has lost.
      */
-    private static List<Integer> replicasToCompare(ClusterImage image, String topic, PartitionImage partition) {
+    private static List<Integer> replicasToCompare(ClusterImage image, PartitionImage partition) {
         if (lastInSync(partition).isEmpty()) {
             return List.of();
         }
-        IntPredicate canServe = image.canServe(topic, partition.partition());
+
         List<Integer> present = partition.replicas().stream()
-                .filter(id -> canServe.test(id) && isMoldau(image.brokers().get(id)))
+                .filter(id -> isMoldau(image.brokers().get(id)))
                 .toList();
         return present.containsAll(lastInSync(partition)) ? present : List.of();
     }
@@ -139,35 +132,38 @@ public final class UncleanRecovery {
     }
 
     /**
-     * The replica with the longest log; empty while a log is unknown.
+     * The state in which the longest log leads; empty while a log is unknown.
      *
      * <p>The high watermark does not advance while the ISR is smaller than {@code min.insync.replicas}. Earlier
      * committed records may then be on replicas that had left the ISR before, so every replica must be live.
      */
-    private static Optional<Integer> longest(
-            ClusterImage image,
-            TopicPartition key,
-            PartitionImage partition,
-            Map<Integer, Map<TopicPartition, LogEnd>> logs) {
+    private static Optional<LeaderAndIsr> elect(
+            ClusterImage image, TopicPartition key, PartitionImage partition, LogEnds logs) {
+        IntPredicate canServe = image.canServe(key.topic(), key.partition());
+        List<Integer> lastInSync = lastInSync(partition);
         Map<Integer, LogEnd> known = new LinkedHashMap<>();
-        List<Integer> compared = replicasToCompare(image, key.topic(), partition);
-        for (int id : compared) {
-            LogEnd end = logs.getOrDefault(id, Map.of()).get(key);
-            if (end == null) {
+        int answered = 0;
+        for (int id : replicasToCompare(image, partition)) {
+            LogEnd end = logs.of(image, id, key);
+            if (LogEnd.NONE.equals(end)) {
+                answered++;
+            } else if (end != null && canServe.test(id)) {
+                answered++;
+                known.put(id, end);
+            } else if (canServe.test(id) || lastInSync.contains(id)) {
                 return Optional.empty();
             }
-            known.put(id, end);
         }
-        int inSync = lastInSync(partition).size();
-        if (compared.size() < partition.replicas().size()
-                && known.values().stream().anyMatch(end -> end.minInSyncReplicas() > inSync)) {
+        if (answered < partition.replicas().size()
+                && known.values().stream().anyMatch(end -> end.minInSyncReplicas() > lastInSync.size())) {
+            return Optional.empty();
+        } else if (lastInSync.stream().noneMatch(canServe::test)) {
+            // Empty disks may be volumes that are not mounted, and no other replica is known to have their records.
             return Optional.empty();
         }
-        int newestEpoch =
-                known.values().stream().mapToInt(LogEnd::lastLeaderEpoch).max().orElse(LogEnd.NO_EPOCH);
-        return known.entrySet().stream()
-                .max(Map.Entry.<Integer, LogEnd>comparingByValue(LogEnd.byLength(newestEpoch))
-                        .thenComparing(end -> -compared.indexOf(end.getKey()))) // the preferred leader
-                .map(Map.Entry::getKey);
+        LeaderAndIsr now = Objects.requireNonNull(partition.leadership());
+        return LogEnd.longest(known)
+                .map(leader ->
+                        now.uncleanly(leader, image.controllerEpoch()).above(LogEnd.usedEpoch(now, known.values())));
     }
 }

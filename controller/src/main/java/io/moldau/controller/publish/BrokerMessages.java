@@ -153,14 +153,13 @@ final class BrokerMessages {
 
     /** Asks where the logs of some partitions end. */
     DescribeLogEndsRequest describeLogEnds(BrokerRegistration to, Collection<TopicPartition> partitions) {
-        Map<String, List<Integer>> byTopic = TopicPartition.byTopic(partitions, TopicPartition::partition);
-        return DescribeLogEndsRequest.builder()
-                .controllerEpoch(image.controllerEpoch())
-                .brokerEpoch(to.epoch())
-                .topics(byTopic.entrySet().stream()
-                        .map(topic -> new LogEndTopic(topic.getKey(), topic.getValue()))
-                        .toList())
-                .build();
+        return new DescribeLogEndsRequest(image.controllerEpoch(), to.epoch(), logEndTopics(partitions));
+    }
+
+    static List<LogEndTopic> logEndTopics(Collection<TopicPartition> partitions) {
+        return TopicPartition.byTopic(partitions, TopicPartition::partition).entrySet().stream()
+                .map(topic -> new LogEndTopic(topic.getKey(), topic.getValue()))
+                .toList();
     }
 
     private StopReplicaRequest stopReplicas(BrokerRegistration to, List<StopReplicaTopicState> topics) {

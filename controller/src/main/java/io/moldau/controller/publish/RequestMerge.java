@@ -16,15 +16,17 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the requests that wait for one broker. A request has the state of a partition and not a change, so that the
  * latest one is enough. The result has at most one request of each kind, in the order UpdateMetadata (a broker follows
  * only leaders that it knows), StopReplica without and with deletion, LeaderAndIsr for the partitions that are not
- * stopped, and the latest DescribeLogEnds.
+ * stopped, and DescribeLogEnds for every partition that was asked for.
  */
 final class RequestMerge {
 
@@ -38,6 +40,7 @@ final class RequestMerge {
 
     private final Map<Integer, LeaderAndIsrLiveLeader> leaders = new LinkedHashMap<>();
     private final Map<TopicPartition, StopReplicaPartitionState> stops = new LinkedHashMap<>();
+    private final Set<TopicPartition> asked = new LinkedHashSet<>();
     private @Nullable UpdateMetadataRequest lastMetadata;
     private @Nullable LeaderAndIsrRequest lastLeaderAndIsr;
     private @Nullable StopReplicaRequest lastStop;
@@ -65,6 +68,9 @@ final class RequestMerge {
             add(stop);
         } else if (request instanceof DescribeLogEndsRequest logEnds) {
             lastLogEnds = logEnds;
+            logEnds.topics()
+                    .forEach(topic ->
+                            topic.partitions().forEach(number -> asked.add(new TopicPartition(topic.name(), number))));
         } else {
             throw new IllegalArgumentException("not a request of a controller: " + request.apiKey());
         }
@@ -139,7 +145,8 @@ final class RequestMerge {
             result.add(mergedLeaderAndIsr(lastLeaderAndIsr));
         }
         if (lastLogEnds != null) {
-            result.add(lastLogEnds);
+            result.add(new DescribeLogEndsRequest(
+                    lastLogEnds.controllerEpoch(), lastLogEnds.brokerEpoch(), BrokerMessages.logEndTopics(asked)));
         }
         return result;
     }

@@ -19,10 +19,21 @@ public final class ProducerIdBlocks {
      * Allocates the next block to {@code brokerId}. If the answer is lost, the block is never used, which does no harm.
      */
     public void allocate(int brokerId, Consumer<Outcome<ProducerIdBlock>> done) {
-        attempt(brokerId, done, MAX_ATTEMPTS);
+        attempt(brokerId, 0, done, MAX_ATTEMPTS);
     }
 
-    private void attempt(int brokerId, Consumer<Outcome<ProducerIdBlock>> done, int attemptsLeft) {
+    /**
+     * Continues above every id that the cluster may have allocated, in a store that was restored or rebuilt. A log
+     * would take the first batches of a producer with a used id for duplicates. No cluster uses a thousand ids in a
+     * millisecond, so the time gives a bound that also holds when the same backup is restored twice.
+     *
+     * @param nowMs since 1970
+     */
+    public void skipUsed(int brokerId, long nowMs, Consumer<Outcome<ProducerIdBlock>> done) {
+        attempt(brokerId, nowMs * ProducerIdBlock.SIZE, done, MAX_ATTEMPTS);
+    }
+
+    private void attempt(int brokerId, long minId, Consumer<Outcome<ProducerIdBlock>> done, int attemptsLeft) {
         store.read(StorePaths.PRODUCER_ID_BLOCK, outcome -> {
             Outcome<Long> next = outcome.map(node -> node.filter(n -> n.data().length > 0)
                     .map(n -> ProducerIdBlockNode.decode(n.data()).lastId() + 1)
@@ -32,7 +43,7 @@ public final class ProducerIdBlocks {
                 return;
             }
             Optional<StoredNode> last = outcome.value();
-            long firstId = next.value();
+            long firstId = Math.max(minId, next.value());
             if (firstId > Long.MAX_VALUE - ProducerIdBlock.SIZE) {
                 done.accept(Outcome.refused(StoreError.FAILED, "producer ids are exhausted"));
                 return;
@@ -46,7 +57,7 @@ public final class ProducerIdBlocks {
                 boolean raced =
                         written.failedWith(StoreError.BAD_VERSION) || written.failedWith(StoreError.NODE_EXISTS);
                 if (raced && attemptsLeft > 1) {
-                    attempt(brokerId, done, attemptsLeft - 1);
+                    attempt(brokerId, minId, done, attemptsLeft - 1);
                 } else {
                     done.accept(written.map(results -> block));
                 }

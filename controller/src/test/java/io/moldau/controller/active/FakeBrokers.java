@@ -19,6 +19,7 @@ import io.moldau.protocol.message.StopReplicaResponse.StopReplicaPartitionError;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -46,6 +47,15 @@ final class FakeBrokers implements BrokerChannel {
 
     /** Where all logs of a broker end; 0 unless a test says otherwise. */
     final Map<Integer, Long> endOffsets = new TreeMap<>();
+
+    /** The highest leader epoch in all logs of a broker; 0 unless a test says otherwise. */
+    final Map<Integer, Integer> logEpochs = new TreeMap<>();
+
+    /** The topic id of all logs of a broker; none unless a test says otherwise. */
+    final Map<Integer, Uuid> topicIds = new TreeMap<>();
+
+    /** The id of all topics in the metadata of the brokers. */
+    Uuid lastKnownTopicId = Uuid.ZERO;
 
     final List<String> received = new ArrayList<>();
 
@@ -127,7 +137,13 @@ final class FakeBrokers implements BrokerChannel {
                             .map(topic -> new LeaderAndIsrTopicError(
                                     topic.topicId(),
                                     topic.partitionStates().stream()
-                                            .map(state -> error(brokerId, topic.topicName(), state.partitionIndex()))
+                                            .map(state -> state.leader() == brokerId
+                                                            && state.leaderEpoch() < logEpochs.getOrDefault(brokerId, 0)
+                                                    ? LeaderAndIsrPartitionError.builder()
+                                                            .partitionIndex(state.partitionIndex())
+                                                            .errorCode(ErrorCode.FENCED_LEADER_EPOCH.code())
+                                                            .build()
+                                                    : error(brokerId, topic.topicName(), state.partitionIndex()))
                                             .toList()))
                             .toList())
                     .build();
@@ -153,7 +169,8 @@ final class FakeBrokers implements BrokerChannel {
                                     topic.name(),
                                     topic.partitions().stream()
                                             .map(partition -> logEnd(brokerId, topic.name(), partition))
-                                            .toList()))
+                                            .toList(),
+                                    lastKnownTopicId))
                             .toList())
                     .build();
         }
@@ -172,7 +189,9 @@ final class FakeBrokers implements BrokerChannel {
         return LogEndPartitionResult.builder()
                 .partition(partition)
                 .errorCode(error(brokerId, topic, partition).errorCode())
-                .lastLeaderEpoch(0)
+                .lastLeaderEpoch(logEpochs.getOrDefault(brokerId, 0))
+                .topicId(topicIds.getOrDefault(brokerId, Uuid.ZERO))
+                .highWatermark(0)
                 .endOffset(endOffsets.getOrDefault(brokerId, 0L))
                 .minInSyncReplicas(1)
                 .build();

@@ -35,24 +35,21 @@ class LeaderElectionTest {
                 .contains(new LeaderAndIsr(leader, 0, ids(isr), LeaderRecoveryState.RECOVERED, 0, 4));
     }
 
-    @ParameterizedTest(name = "leader {0}, in sync {1}, live {2}, unclean {3}: leader {4}, in sync {5}, {6}")
+    @ParameterizedTest(name = "leader {0}, in sync {1}, live {2}: leader {3}, in sync {4}")
     @CsvSource({
-        "1,1 2 3,2 3,false,2,2 3,RECOVERED",
-        "1,1 2 3,1 3,false,1,1 3,RECOVERED",
-        "1,3 2 1,2 3,false,2,3 2,RECOVERED",
-        "1,1,2 3,false,-1,1,RECOVERED",
-        "1,1 2,3,false,-1,1 2,RECOVERED",
-        "-1,1 2,2 3,false,2,2,RECOVERED",
-        "-1,1,1 2,false,1,1,RECOVERED",
-        "1,1,2 3,true,2,2,RECOVERING",
-        "-1,1,3,true,3,3,RECOVERING",
+        "1,1 2 3,2 3,2,2 3",
+        "1,1 2 3,1 3,1,1 3",
+        "1,3 2 1,2 3,2,3 2",
+        "1,1,2 3,-1,1",
+        "1,1 2,3,-1,1 2",
+        "-1,1 2,2 3,2,2",
+        "-1,1,1 2,1,1",
     })
-    void leaderAndIsrFollowTheLiveBrokers(
-            int leader, String isr, String live, boolean unclean, int newLeader, String newIsr, String recovery) {
+    void leaderAndIsrFollowTheLiveBrokers(int leader, String isr, String live, int newLeader, String newIsr) {
         LeaderAndIsr now = new LeaderAndIsr(leader, 5, ids(isr), LeaderRecoveryState.RECOVERED, 9, 1);
         PartitionImage partition = new PartitionImage(0, Assignment.of(List.of(1, 2, 3)), now);
-        assertThat(LeaderElection.reelect(partition, ids(live)::contains, ids(live)::contains, unclean, 2))
-                .contains(new LeaderAndIsr(newLeader, 6, ids(newIsr), LeaderRecoveryState.valueOf(recovery), 10, 2));
+        assertThat(LeaderElection.reelect(partition, ids(live)::contains, ids(live)::contains, 2))
+                .contains(new LeaderAndIsr(newLeader, 6, ids(newIsr), LeaderRecoveryState.RECOVERED, 10, 2));
     }
 
     @ParameterizedTest(name = "leader {0}, in sync {1}, live {2}: stays")
@@ -60,7 +57,7 @@ class LeaderElectionTest {
     void nothingChangesWithoutNeed(int leader, String isr, String live) {
         LeaderAndIsr now = new LeaderAndIsr(leader, 5, ids(isr), LeaderRecoveryState.RECOVERED, 9, 1);
         PartitionImage partition = new PartitionImage(0, Assignment.of(List.of(1, 2, 3)), now);
-        assertThat(LeaderElection.reelect(partition, ids(live)::contains, ids(live)::contains, false, 2))
+        assertThat(LeaderElection.reelect(partition, ids(live)::contains, ids(live)::contains, 2))
                 .isEqualTo(Optional.empty());
     }
 
@@ -110,9 +107,9 @@ class LeaderElectionTest {
                 .withIsr(List.of(2, 3, 1), LeaderRecoveryState.RECOVERED, 2);
         assertThat(expanded.lastInSync()).isEmpty();
 
-        partition = partition.with(LeaderElection.reelect(partition, id -> id != 2, id -> id != 2, false, 2)
+        partition = partition.with(LeaderElection.reelect(partition, id -> id != 2, id -> id != 2, 2)
                 .orElseThrow());
-        partition = partition.with(LeaderElection.reelect(partition, id -> id == 1, id -> id == 1, false, 2)
+        partition = partition.with(LeaderElection.reelect(partition, id -> id == 1, id -> id == 1, 2)
                 .orElseThrow());
         partition = partition.with(
                 LeaderElection.removeFromIsr(partition, 3, id -> true, 2).orElseThrow());
@@ -122,7 +119,7 @@ class LeaderElectionTest {
 
     /** After a power cut only this state says who was in sync. */
     @Test
-    void anUncleanElectionPrefersTheReplicasThatWereInSyncLast() {
+    void anEmptyIsrRemembersItsLastMembers() {
         LeaderAndIsr now = new LeaderAndIsr(-1, 5, List.of(2, 3), LeaderRecoveryState.RECOVERED, 9, 1);
         PartitionImage partition = new PartitionImage(0, Assignment.of(List.of(1, 2, 3)), now);
         for (int back : List.of(2, 3)) {
@@ -132,12 +129,7 @@ class LeaderElectionTest {
         LeaderAndIsr offline = Objects.requireNonNull(partition.leadership());
         assertThat(offline.isr()).isEmpty();
         assertThat(offline.lastInSync()).containsExactly(2, 3);
-        assertThat(LeaderElection.reelect(partition, id -> true, id -> true, false, 2))
-                .isEmpty();
-        assertThat(LeaderElection.reelect(partition, id -> id != 2, id -> true, true, 2))
-                .contains(new LeaderAndIsr(3, 8, List.of(3), LeaderRecoveryState.RECOVERING, 12, 2));
-        assertThat(LeaderElection.reelect(partition, id -> id == 1, id -> true, true, 2))
-                .contains(new LeaderAndIsr(1, 8, List.of(1), LeaderRecoveryState.RECOVERING, 12, 2));
+        assertThat(LeaderElection.reelect(partition, id -> true, id -> true, 2)).isEmpty();
     }
 
     @Test

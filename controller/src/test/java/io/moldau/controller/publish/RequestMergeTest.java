@@ -126,9 +126,9 @@ class RequestMergeTest {
     }
 
     @Test
-    void theLatestQuestionAboutLogEndsComesLast() {
-        assertThat(merge(logEnds(0, 1), role(ID, 0, 1, false), logEnds(1)))
-                .containsExactly("roles 0/1", "log ends [1]");
+    void allQuestionsAboutLogEndsComeLast() {
+        assertThat(merge(logEnds(0, 1), role(ID, 0, 1, false), logEnds(1, 2)))
+                .containsExactly("roles 0/1", "log ends [0, 1, 2]");
     }
 
     @Test
