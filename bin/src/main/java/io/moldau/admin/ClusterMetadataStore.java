@@ -1,9 +1,12 @@
 package io.moldau.admin;
 
+import io.moldau.admin.MetadataAdmin.MigrationStep;
 import io.moldau.admin.QuorumDescription.Replica;
 import io.moldau.broker.api.cluster.DescribeQuorumHandler;
 import io.moldau.config.HostPort;
 import io.moldau.controller.migration.StoreKind;
+import io.moldau.controller.store.StoreTree;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterQuorumRequest;
@@ -14,8 +17,12 @@ import io.moldau.protocol.message.DescribeQuorumResponse.PartitionData;
 import io.moldau.protocol.message.DescribeQuorumResponse.ReplicaState;
 import io.moldau.protocol.message.MigrateMetadataRequest;
 import io.moldau.protocol.message.MigrateMetadataResponse;
+import io.moldau.protocol.message.ReadMetadataRequest;
+import io.moldau.protocol.message.ReadMetadataResponse;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** {@link MetadataAdmin} over Kafka's protocol and Moldau's own APIs. */
@@ -83,6 +90,17 @@ final class ClusterMetadataStore implements MetadataAdmin {
                 brokerId, request, request.apiKey().highestVersion(), MigrateMetadataResponse.class, answer -> {
                     ResponseErrors.check(answer.errorCode(), answer.errorMessage());
                     return new MigrationStep(answer.done(), answer.step());
+                });
+    }
+
+    @Override
+    public CompletableFuture<NavigableMap<String, StoredNode>> nodes() {
+        return router.sendToAny(new ReadMetadataRequest(), ReadMetadataResponse.class)
+                .thenApply(answer -> {
+                    ResponseErrors.check(answer.errorCode(), answer.errorMessage());
+                    NavigableMap<String, StoredNode> nodes = new TreeMap<>();
+                    answer.nodes().forEach(node -> nodes.put(node.path(), StoreTree.node(node.data(), node.version())));
+                    return nodes;
                 });
     }
 }

@@ -1,6 +1,8 @@
 package io.moldau.admin;
 
 import io.moldau.controller.migration.StoreKind;
+import io.moldau.controller.store.StoredNode;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,4 +24,12 @@ public interface MetadataAdmin {
      * Lets a broker start a migration unless one runs or is done. Only that broker knows why its attempt has failed.
      */
     CompletableFuture<MigrationStep> migrate(int brokerId, StoreKind target);
+
+    /**
+     * The persistent nodes by path, with all secrets. They are read one after the other while the cluster runs. Needs
+     * the inter-broker listener and the permission of a broker.
+     */
+    default CompletableFuture<NavigableMap<String, StoredNode>> nodes() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this client cannot read the nodes"));
+    }
 }

@@ -136,6 +136,7 @@ public final class ApiPermissions {
                     ALTER_PARTITION,
                     ALLOCATE_PRODUCER_IDS,
                     QUORUM_SEND,
+                    READ_METADATA,
                     DESCRIBE_LOG_ENDS -> requires(CLUSTER_ACTION);
             case ELECT_LEADERS,
                     ALTER_PARTITION_REASSIGNMENTS,

@@ -3,6 +3,7 @@ package io.moldau.protocol.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.protocol.wire.Message;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,8 +19,12 @@ class OracleTest {
     /** From this id on the APIs are Moldau's own, which Kafka does not have. */
     private static final int FIRST_OWN_KEY = 1_000;
 
+    /** Data that Moldau alone stores. */
+    private static final Set<String> OWN_DATA = Set.of("BrokerInventory", "MetadataBackup");
+
     static Stream<Schemas.Subject> subjects() {
         return Schemas.subjects()
+                .filter(subject -> !OWN_DATA.contains(subject.toString()))
                 .filter(subject -> subject.api() == null || subject.api().key() < FIRST_OWN_KEY);
     }
 
