@@ -45,9 +45,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuorumGraph {
 
-    /** The log store takes the lock of the directory only later. */
-    private static final String LOCK_NAME = ".quorum.lock";
-
     private static final int DIAL_TIMEOUT_MS = 2_000;
     private static final int REQUEST_TIMEOUT_MS = 10_000;
     private static final int MAX_REQUESTS_IN_FLIGHT = 32;
@@ -101,7 +98,7 @@ final class QuorumGraph {
                 ports.clock(),
                 forQuorumAlone(handler, ports),
                 ports.heapBytes());
-        this.lock = disk.lock(LOCK_NAME);
+        this.lock = disk.lock(QuorumLog.LOCK_NAME);
         try {
             provisional.start(config.network().interBroker().stream().toList(), listeners.secured());
         } catch (RuntimeException e) {
@@ -120,7 +117,7 @@ final class QuorumGraph {
                 });
     }
 
-    private static QuorumContext context(BrokerConfig config, BrokerPorts ports, Disk disk, QuorumNetwork network) {
+    private QuorumContext context(BrokerConfig config, BrokerPorts ports, Disk disk, QuorumNetwork network) {
         Endpoint bound = config.network().interBroker().orElseThrow();
         Endpoint advertised = config.network().advertised().stream()
                 .filter(endpoint -> endpoint.listener().equals(bound.listener()))
@@ -141,6 +138,9 @@ final class QuorumGraph {
                 ports.random(),
                 () -> new QuorumLog(disk),
                 network,
+                () -> clusterId,
+                config.usesZooKeeper(),
+                ports.alarms(),
                 ports.exit());
     }
 
@@ -162,6 +162,11 @@ final class QuorumGraph {
     /** Whether the cluster goes on without this broker; false while it may use ZooKeeper. Any thread. */
     boolean isCutOff() {
         return quorum.isCutOff() && !(store instanceof MigratingStore);
+    }
+
+    /** Why the quorum does not answer this broker, and what helps. On the controller loop. */
+    String whyNoLeader() {
+        return quorum.whyNoLeader();
     }
 
     /** The cluster to which the log directories belong; empty while they are new. */

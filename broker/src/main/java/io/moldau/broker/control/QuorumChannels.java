@@ -50,7 +50,13 @@ public final class QuorumChannels implements QuorumNetwork {
 
     @Override
     public void send(HostPort address, byte[] message) {
-        channels.computeIfAbsent(address, PeerChannel::new).send(message);
+        channels.computeIfAbsent(address, PeerChannel::new).send(new QuorumSendRequest(clusterId.get(), message, null));
+    }
+
+    @Override
+    public void send(HostPort address, byte[] preface, byte[] message) {
+        channels.computeIfAbsent(address, PeerChannel::new)
+                .send(new QuorumSendRequest(clusterId.get(), message, preface));
     }
 
     @Override
@@ -62,7 +68,7 @@ public final class QuorumChannels implements QuorumNetwork {
     private final class PeerChannel implements ReconnectingChannel.Listener, RpcCallback<QuorumSendResponse> {
         private final HostPort address;
         private final ReconnectingChannel channel;
-        private final Queue<byte[]> waiting = new ArrayDeque<>();
+        private final Queue<QuorumSendRequest> waiting = new ArrayDeque<>();
         private long waitingBytes;
         private long usedMs;
         /** The last reason for a refusal, so that it is logged once. */
@@ -78,11 +84,11 @@ public final class QuorumChannels implements QuorumNetwork {
                     this);
         }
 
-        void send(byte[] message) {
+        void send(QuorumSendRequest request) {
             usedMs = dialer.clock().monotonicMs();
             if (waitingBytes < MAX_WAITING_BYTES) {
-                waiting.add(message);
-                waitingBytes += message.length;
+                waiting.add(request);
+                waitingBytes += request.message().length;
             }
             channel.open();
             onCapacity();
@@ -97,13 +103,10 @@ public final class QuorumChannels implements QuorumNetwork {
         @Override
         public void onCapacity() {
             while (!waiting.isEmpty() && channel.canSend()) {
-                byte[] message = waiting.remove();
-                waitingBytes -= message.length;
+                QuorumSendRequest request = waiting.remove();
+                waitingBytes -= request.message().length;
                 channel.send(Call.of(
-                        new QuorumSendRequest(clusterId.get(), message),
-                        QuorumSendResponse.class,
-                        dialer.options().requestTimeoutMs(),
-                        this));
+                        request, QuorumSendResponse.class, dialer.options().requestTimeoutMs(), this));
             }
         }
 
@@ -128,11 +131,16 @@ public final class QuorumChannels implements QuorumNetwork {
         @Override
         public void onResponse(QuorumSendResponse response, int version) {
             ErrorCode error = ErrorCode.of(response.errorCode());
+            if (error == ErrorCode.INCONSISTENT_CLUSTER_ID) {
+                Objects.requireNonNull(listener).onRejected(address);
+            }
             report(
                     switch (error) {
                         case NONE -> "";
                         case CLUSTER_AUTHORIZATION_FAILED ->
                             "it must be an inter-broker listener, with this broker in super.users";
+                        case INCONSISTENT_CLUSTER_ID ->
+                            "it belongs to another cluster, or to another quorum of this one";
                         default -> error.message();
                     });
         }

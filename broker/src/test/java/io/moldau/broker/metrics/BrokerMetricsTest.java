@@ -243,7 +243,7 @@ class BrokerMetricsTest {
 
     @Test
     void describesTheQuorumByTheNamesOfKRaft() {
-        metrics.addQuorum(() -> new QuorumView("follower", 2, 7, 40, 3, 1), scheduler.clock());
+        metrics.addQuorum(() -> new QuorumView("follower", 2, 7, 40, 3, 1, 1), scheduler.clock());
 
         assertThat(gauge("kafka.server:type=raft-metrics"))
                 .isEqualTo(Map.of(

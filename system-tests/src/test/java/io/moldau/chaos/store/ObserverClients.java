@@ -17,6 +17,7 @@ import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.process.Host;
 import io.moldau.process.Limits;
 import io.moldau.process.Ports;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoops;
 import io.moldau.protocol.runtime.system.SystemClock;
@@ -136,6 +137,9 @@ final class ObserverClients implements AutoCloseable {
                         chance,
                         () -> new QuorumLog(disk),
                         network,
+                        () -> null,
+                        false,
+                        new Alarms(),
                         reason -> faults.add(new AssertionError(reason))),
                 MicroRaftConsensus::new);
     }

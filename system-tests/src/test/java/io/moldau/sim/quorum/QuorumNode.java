@@ -6,11 +6,13 @@ import io.moldau.controller.store.raft.Quorum;
 import io.moldau.controller.store.raft.QuorumContext;
 import io.moldau.controller.store.raft.QuorumNetwork;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -181,6 +183,7 @@ final class QuorumNode {
         /** The process of each other node that the last message reached. */
         private final Map<QuorumNode, Running> connected = new HashMap<>();
 
+        private final Alarms alarms = new Alarms();
         private final Quorum quorum = new Quorum(
                 new QuorumContext(
                         id,
@@ -195,6 +198,9 @@ final class QuorumNode {
                         process.newChance(),
                         member::newStorage,
                         this,
+                        () -> null,
+                        false,
+                        alarms,
                         this::exit),
                 member::newEngine);
         private final StoreClient client = new StoreClient(quorum.store(), loop, process.newChance(), world.history());
@@ -207,16 +213,25 @@ final class QuorumNode {
 
         @Override
         public void send(HostPort address, byte[] message) {
+            send(address, List.of(message));
+        }
+
+        @Override
+        public void send(HostPort address, byte[] preface, byte[] message) {
+            send(address, List.of(preface, message));
+        }
+
+        private void send(HostPort address, List<byte[]> messages) {
             QuorumNode to = world.node(address.port());
             for (long delayNs : world.network().delays(QuorumNode.this, to)) {
-                world.timeline().afterUntraced(delayNs, () -> deliver(to, message));
+                world.timeline().afterUntraced(delayNs, () -> deliver(to, messages));
             }
         }
 
-        private void deliver(QuorumNode to, byte[] message) {
+        private void deliver(QuorumNode to, List<byte[]> messages) {
             Running receiver = to.running;
             if (receiver != null) {
-                receiver.loop.execute(() -> receiver.receive(message));
+                receiver.loop.execute(() -> messages.forEach(receiver::receive));
                 if (connected.put(to, receiver) != receiver) {
                     loop.execute(() -> Objects.requireNonNull(hints).onConnected(address(to.id)));
                 }

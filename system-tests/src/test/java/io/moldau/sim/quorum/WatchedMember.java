@@ -13,6 +13,7 @@ import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +125,16 @@ final class WatchedMember {
             if (engine != null) {
                 rules.onDurable(engine.setup().self(), log);
             }
+        }
+
+        @Override
+        public Optional<String> replace(List<? extends RaftStorage.Change> changes) throws IOException {
+            Optional<String> kept = real.replace(changes);
+            engine = null;
+            log = LogPrefix.EMPTY;
+            snapshotIndex = 0;
+            term = 0;
+            return kept;
         }
 
         private LogPrefix after(LogPrefix before, RaftStorage.Change change) {

@@ -72,9 +72,13 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
         if (own != null && message.clusterId() != null && !own.equals(message.clusterId())) {
             throw new ApiException(ErrorCode.INCONSISTENT_CLUSTER_ID);
         }
-        request.on(loop)
-                .execute(() -> request.respond(
-                        new QuorumSendResponse(quorum.apply(message.message()).code())));
+        request.on(loop).execute(() -> {
+            if (message.preface() != null) {
+                var unused = quorum.apply(message.preface()); // a later version may send what this one does not know
+            }
+            request.respond(
+                    new QuorumSendResponse(quorum.apply(message.message()).code()));
+        });
     }
 
     @Override

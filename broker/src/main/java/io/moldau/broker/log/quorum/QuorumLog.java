@@ -7,6 +7,7 @@ import io.moldau.controller.store.raft.RaftStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,11 @@ public final class QuorumLog implements RaftStorage {
     /** A plain file: Kafka ignores those, but does not start with a directory that is no partition. */
     public static final String NAME = "quorum.log";
 
+    /** The lock of the file's directory; the log store takes its own only later. */
+    public static final String LOCK_NAME = ".quorum.lock";
+
+    private static final String FORMER_PREFIX = NAME + ".former-";
+    private static final int COPY_BYTES = 64 * 1024;
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLog.class);
     private static final String TEMPORARY_NAME = NAME + WholeFile.TEMPORARY;
 
@@ -44,7 +50,7 @@ public final class QuorumLog implements RaftStorage {
     private static final int CHANGES_POSITION = RECOVERY_POINT_POSITION + FRAME_HEADER_BYTES + Long.BYTES;
 
     private final Disk disk;
-    private final QuorumLogState state = new QuorumLogState();
+    private QuorumLogState state = new QuorumLogState();
 
     /** Null unless the log is open. */
     private @Nullable DiskFile file;
@@ -79,17 +85,52 @@ public final class QuorumLog implements RaftStorage {
         }
     }
 
-    @Override
-    public Stored open() throws IOException {
+    /** What is stored, without a change of the file. In place of {@link #open}. */
+    Stored read() throws IOException {
         if (disk.exists(NAME)) {
             try (DiskFile existing = disk.open(NAME, Disk.Access.READ)) {
                 recover(existing);
             }
         }
+        return state.stored();
+    }
+
+    @Override
+    public Stored open() throws IOException {
+        Stored stored = read();
         // What was read may be in the page cache alone. After a failed force the kernel may count those pages as
         // clean, so that only writing them again makes them durable.
         replaceFile();
-        return state.stored();
+        return stored;
+    }
+
+    /** Needs no {@link #open}, so it replaces a damaged file, too. */
+    @Override
+    public Optional<String> replace(List<? extends Change> changes) throws IOException {
+        close();
+        Optional<String> kept = disk.exists(NAME) ? Optional.of(keepCopy()) : Optional.empty();
+        state = new QuorumLogState();
+        changes.forEach(state::apply);
+        replaceFile();
+        return kept;
+    }
+
+    private String keepCopy() throws IOException {
+        int number = 1;
+        while (disk.exists(FORMER_PREFIX + number)) {
+            number++;
+        }
+        disk.delete(TEMPORARY_NAME);
+        try (DiskFile from = disk.open(NAME, Disk.Access.READ);
+                DiskFile to = disk.open(TEMPORARY_NAME, Disk.Access.WRITE)) {
+            for (long position = 0, size = from.size(); position < size; position += COPY_BYTES) {
+                to.write(read(from, position, COPY_BYTES), position);
+            }
+            to.force();
+        }
+        disk.rename(TEMPORARY_NAME, FORMER_PREFIX + number);
+        disk.syncDirectory("");
+        return FORMER_PREFIX + number;
     }
 
     @Override
@@ -147,11 +188,12 @@ public final class QuorumLog implements RaftStorage {
         if (position < recoveryPoint || position == CHANGES_POSITION) {
             throw new IOException(
                     ("%s is damaged at byte %d, and may lack votes or entries that this broker has acknowledged:"
-                                    + " remove the broker from the quorum, delete the file, and add the broker again")
+                                    + " move the file out of the log directory, start the broker, and run `moldau quorum add`;"
+                                    + " if no majority of the voters has a sound file, run `moldau recover`")
                             .formatted(this, position));
         }
         if (position < size) {
-            LOG.warn("{}: removing the last {} bytes, a write that a crash interrupted", this, size - position);
+            LOG.warn("{}: leaving out the last {} bytes, a write that a crash interrupted", this, size - position);
         }
     }
 

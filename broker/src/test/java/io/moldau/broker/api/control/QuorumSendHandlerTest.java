@@ -42,7 +42,7 @@ class QuorumSendHandlerTest {
         ServedHandlers served = new ServedHandlers(scheduler, Identity.of(Principal.parse(principal)), handler);
 
         QuorumSendResponse response = served.ask(
-                        new QuorumSendRequest(clusterId, new byte[1]), 0, QuorumSendResponse.class)
+                        new QuorumSendRequest(clusterId, new byte[1], null), 0, QuorumSendResponse.class)
                 .response();
 
         assertThat(response.errorCode()).isEqualTo(expected.code());
@@ -62,7 +62,7 @@ class QuorumSendHandlerTest {
                 network,
                 new InterBrokerOnly<>(handler, BrokerConfig.of(Map.of()).network()));
 
-        served.ask(new QuorumSendRequest(null, new byte[10_000]), 0, QuorumSendResponse.class);
+        served.ask(new QuorumSendRequest(null, new byte[10_000], null), 0, QuorumSendResponse.class);
 
         assertThat(served.server().requestMemoryBytes()).isGreaterThan(10_000);
         store.runReady();

@@ -16,6 +16,7 @@ final class Formation {
     private final Peers peers;
     private final List<Integer> configured;
     private long reportedMs;
+    private boolean refusing;
 
     Formation(QuorumContext context, Peers peers) {
         this.context = context;
@@ -24,9 +25,42 @@ final class Formation {
         this.reportedMs = context.clock().monotonicMs();
     }
 
-    /** The ids in {@code quorum.voters}, ascending. */
+    /** The ids in {@code quorum.voters}, ascending; none if an empty quorum would take the place of a cluster's metadata. */
     List<Integer> configuredVoters() {
-        return configured;
+        return context.migrates() || context.clusterId().get() == null ? configured : List.of();
+    }
+
+    /** What this broker waits for. */
+    String whyNone() {
+        List<String> obstacles = obstacles();
+        return configuredVoters().isEmpty()
+                ? lostMetadata() + " It has found no quorum: " + String.join("; ", obstacles)
+                : "no quorum has formed yet: " + String.join("; ", obstacles);
+    }
+
+    private String lostMetadata() {
+        return "the log directories belong to cluster " + context.clusterId().get() + ", but have no quorum.log."
+                + " If quorum.voters is wrong, correct it. If that cluster uses ZooKeeper, set zookeeper.connect beside"
+                + " quorum.voters and run moldau migrate. If all voters have lost the file, run `moldau recover`.";
+    }
+
+    private List<String> obstacles() {
+        return configured.stream().flatMap(id -> obstacle(id).stream()).toList();
+    }
+
+    /** Ends the process if all configured voters run and none has a quorum, once they have all heard that. */
+    private void refuseEmptyQuorum() {
+        boolean allBlank = configured.stream()
+                .map(this::heard)
+                .allMatch(heard ->
+                        heard.size() == 1 && heard.get(0).announced().first().equals(Members.NONE));
+        if (allBlank && !refusing) {
+            refusing = true;
+            context.loop()
+                    .schedule(
+                            2L * context.tickMs(),
+                            () -> context.exit().accept("the quorum is empty: " + lostMetadata()));
+        }
     }
 
     /**
@@ -35,8 +69,10 @@ final class Formation {
      * would form a second quorum.
      */
     Optional<Members> firstVoters() {
-        List<String> obstacles =
-                configured.stream().flatMap(id -> obstacle(id).stream()).toList();
+        if (configuredVoters().isEmpty()) {
+            refuseEmptyQuorum();
+        }
+        List<String> obstacles = obstacles();
         if (obstacles.isEmpty() && configured.get(0) == context.brokerId()) {
             List<Member> voters =
                     configured.stream().map(id -> heard(id).get(0).member()).toList();
@@ -45,7 +81,7 @@ final class Formation {
         long nowMs = context.clock().monotonicMs();
         if (!obstacles.isEmpty() && nowMs - reportedMs >= REPORT_MS) {
             reportedMs = nowMs;
-            LOG.warn("no quorum has formed yet: {}", String.join("; ", obstacles));
+            LOG.warn("{}", whyNone());
         }
         return Optional.empty();
     }
@@ -61,6 +97,10 @@ final class Formation {
         QuorumMessage.Announce announced = heard.get(0).announced();
         if (!announced.first().equals(Members.NONE)) {
             return Optional.of("voter " + id + " is in a quorum already");
+        } else if (announced.configuredVoters().isEmpty()) {
+            return Optional.of(
+                    "voter " + id + " has the logs of a cluster and no quorum.log, so it forms no empty quorum;"
+                            + " `moldau recover` rebuilds the metadata");
         }
         return announced.configuredVoters().equals(configured)
                 ? Optional.empty()

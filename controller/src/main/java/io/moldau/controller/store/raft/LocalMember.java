@@ -28,6 +28,12 @@ final class LocalMember {
     private Membership latest;
 
     private @Nullable Consensus engine;
+    /** What the engine of a recovered quorum's founder will start with. */
+    private RaftStorage.@Nullable Stored founding;
+
+    private boolean restored;
+    /** Counts the replacements of the storage, each of which voids the writes before it. */
+    private int replacements;
 
     /** @param listener of the engine; also learns of each change of the membership */
     LocalMember(
@@ -49,13 +55,67 @@ final class LocalMember {
                 store(latest);
             } else {
                 latest = Membership.decode(stored.identity());
-                adopt(latest, stored);
+                latest.otherOwner(context.brokerId()).ifPresentOrElse(this::refuseClone, () -> adopt(latest, stored));
             }
         }));
     }
 
+    private void refuseClone(Member owner) {
+        context.exit()
+                .accept(("quorum.log belongs to voter %d, but this is broker %d. Correct broker.id or log.dirs; if the"
+                                + " disk is a copy of that broker's, move the copy of quorum.log out of the log directory")
+                        .formatted(owner.id(), context.brokerId()));
+    }
+
+    /** False until the storage is read, and while it is replaced. */
     boolean isStarted() {
         return durable != null;
+    }
+
+    Mark mark() {
+        return storage.mark();
+    }
+
+    /** Whether this process has found its storage to be an older copy. */
+    boolean isRestored() {
+        return restored;
+    }
+
+    /** Whether this broker has founded a recovered quorum, and does not lead it before {@link #found}. */
+    boolean awaitsOthers() {
+        return founding != null;
+    }
+
+    void found() {
+        startEngine(Objects.requireNonNull(founding));
+        founding = null;
+        listener.onChange();
+    }
+
+    /** Continues as another member, because this one has forgotten votes or entries that others rely on. */
+    void onRestored() {
+        restored = true;
+        replace(latest.renewed(context.random()), "is older than what this broker has told the other voters");
+    }
+
+    /** Leaves the quorum for the one that a recovery has founded in its place. */
+    void giveWay(Members first, Members committed) {
+        replace(
+                Membership.blank(context.random()).learn(first, committed, context.random()),
+                "belongs to a quorum that a recovery has replaced");
+    }
+
+    private void replace(Membership next, String reason) {
+        stopEngine();
+        state.clear();
+        founding = null;
+        durable = null;
+        latest = next;
+        replacements++;
+        storage.replace(List.of(new RaftStorage.Identity(next.encode())), lifetime.bind(kept -> {
+            LOG.warn("quorum.log {}; it is kept as {}", reason, kept.orElse("nothing"));
+            adopt(next, null);
+        }));
     }
 
     Membership membership() {
@@ -74,7 +134,9 @@ final class LocalMember {
     void learn(Members first, Members committed) {
         if (latest.isBlank() || latest.first().equals(first)) {
             Membership next = latest.learn(first, committed, context.random());
-            if (!next.equals(latest)) {
+            if (next.otherOwner(context.brokerId()).isPresent()) {
+                store(next.renewed(context.random()));
+            } else if (!next.equals(latest)) {
                 store(next);
             }
         }
@@ -91,13 +153,18 @@ final class LocalMember {
     private void store(Membership next) {
         boolean joins = next.holdsLog() && !latest.holdsLog();
         latest = next;
+        int before = replacements;
         storage.write(List.of(new RaftStorage.Identity(next.encode())), lifetime.bind(() -> {
-            if (!joins) {
+            if (!joins && replacements == before) {
                 adopt(next, null);
             }
         }));
         if (joins) {
-            storage.open(lifetime.bind(stored -> adopt(next, stored)));
+            storage.open(lifetime.bind(stored -> {
+                if (replacements == before) {
+                    adopt(next, stored);
+                }
+            }));
         }
     }
 
@@ -106,22 +173,26 @@ final class LocalMember {
         durable = next;
         if (!next.holdsLog()) {
             stopEngine();
+        } else if (stored != null
+                && Lineage.isRecovered(next.quorumId())
+                && next.members().index() == 0) {
+            founding = stored;
         } else if (stored != null) {
-            state.clear();
-            engine =
-                    engines.apply(new Consensus.Setup(context, self(), next.first(), stored, storage, state, listener));
+            startEngine(stored);
         }
         log(next.members());
         listener.onChange();
     }
 
+    private void startEngine(RaftStorage.Stored stored) {
+        state.clear();
+        engine = engines.apply(
+                new Consensus.Setup(context, self(), membership().first(), stored, storage, state, listener));
+    }
+
     private void log(Members members) {
         if (members.voters().isEmpty()) {
             LOG.info("looks for the quorum at {}; a new one forms when all of these run", context.voters());
-        } else if (engine == null && members.voters().stream().anyMatch(voter -> voter.id() == context.brokerId())) {
-            LOG.warn(
-                    "broker {} has lost its log of the quorum and does not vote until `moldau quorum add` adds it again",
-                    context.brokerId());
         } else {
             LOG.info("the voters of the quorum are {}", members.voters());
         }

@@ -1,6 +1,7 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.protocol.wire.Uuid;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,6 +41,13 @@ record Membership(Uuid directoryId, Members first, Members members) {
     /** Whether this broker is a voter or a learner. */
     boolean holdsLog() {
         return members.all().stream().anyMatch(member -> member.directoryId().equals(directoryId));
+    }
+
+    /** The voter or learner with this directory id, if that is another broker: one of the two has a copied disk. */
+    Optional<Member> otherOwner(int brokerId) {
+        return members.all().stream()
+                .filter(member -> member.directoryId().equals(directoryId) && member.id() != brokerId)
+                .findFirst();
     }
 
     /** With what another broker of the same quorum knows, if that is newer. */

@@ -33,6 +33,19 @@ final class Peers {
         peers.put(from.address(), new Peer(from, announced, context.clock().monotonicMs()));
     }
 
+    /** Whether a member still announces itself from another address: then one of the two runs on a cloned disk. */
+    boolean isElsewhere(Member member) {
+        long recentMs = context.clock().monotonicMs() - 3L * context.tickMs();
+        return find(member)
+                .filter(peer -> !peer.member().address().equals(member.address()) && peer.heardMs() > recentMs)
+                .isPresent();
+    }
+
+    /** Forgets all announcements. */
+    void clear() {
+        peers.clear();
+    }
+
     void onAlive(HostPort address) {
         refused.remove(address);
     }

@@ -29,15 +29,22 @@ public final class Quorum {
     private final Lifetime lifetime = new Lifetime();
     private final Events events = new Events();
     private final Peers peers;
+    private final Strangers strangers;
+    private final Marks marks;
     private final Formation formation;
     private final StoreState state;
     private final LocalMember local;
     private final RaftMetadataStore store;
     private final Observer observer;
     private final VoterChanges admin;
+    private final Diagnosis diagnosis;
+    private final Refounding refounding;
     private @Nullable KnownLeader leader;
     /** Set while this broker leads. */
     private @Nullable QuorumLeader leading;
+
+    /** Whether the configured voters are to answer, so that it shows if a caller is one of them under another name. */
+    private boolean asksVoters;
 
     private volatile QuorumView view = QuorumView.NONE;
     private volatile boolean cutOff;
@@ -46,12 +53,16 @@ public final class Quorum {
     public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
         this.context = context;
         this.peers = new Peers(context);
+        this.strangers = new Strangers(context);
+        this.marks = new Marks(context, peers);
         this.formation = new Formation(context, peers);
-        this.state = new StoreState(context, this::onApplied);
+        this.state = new StoreState(context.chunkBytes(), context.snapshotEntries(), this::onApplied);
         this.local = new LocalMember(context, engines, state, events);
         this.store = new RaftMetadataStore(context, state, this::sendToLeader);
         this.observer = new Observer(state, this::sendToLeader);
-        this.admin = new VoterChanges(context, this::sendToLeader);
+        this.diagnosis = new Diagnosis(context, peers, strangers, local);
+        this.admin = new VoterChanges(context, this::sendToLeader, diagnosis);
+        this.refounding = new Refounding(context, peers, local, admin);
     }
 
     /** Reads the storage and looks for the others, whose messages must reach {@link #receive} from now on. */
@@ -77,6 +88,11 @@ public final class Quorum {
     /** Whether the quorum has a leader that this broker has not heard for a whole session; any thread may ask. */
     public boolean isCutOff() {
         return cutOff;
+    }
+
+    /** Why no leader answers this broker, and what helps. */
+    public String whyNoLeader() {
+        return local.isStarted() && local.membership().isBlank() ? formation.whyNone() : diagnosis.whyNoLeader();
     }
 
     /** Stops taking part. The session ends when the leader finds this broker's address closed. */
@@ -107,18 +123,69 @@ public final class Quorum {
         } catch (InvalidFrameException e) {
             return ErrorCode.INVALID_REQUEST;
         }
-        boolean bothFormed =
-                !local.membership().isBlank() && !envelope.quorumId().equals(Uuid.ZERO);
-        if (bothFormed && !envelope.quorumId().equals(local.membership().quorumId())) {
-            return ErrorCode.INCONSISTENT_CLUSTER_ID;
-        }
-        peers.onAlive(envelope.from().address());
-        if (envelope.message() instanceof QuorumMessage.Announce announce) {
-            onAnnounce(envelope.from(), announce);
-        } else if (bothFormed) {
-            dispatch(envelope.from(), envelope.message());
+        Member from = envelope.from();
+        Membership own = local.membership();
+        boolean hasQuorum = !envelope.quorumId().equals(Uuid.ZERO);
+        if (hasQuorum && !own.isBlank() && !envelope.quorumId().equals(own.quorumId())) {
+            return onOtherQuorum(envelope);
+        } else if (envelope.message() instanceof QuorumMessage.KnownMarks known) {
+            onMarks(known);
+        } else if (envelope.message() instanceof QuorumMessage.Announce announce) {
+            if (!hasQuorum || !own.isBlank() || mayJoin(envelope, announce)) {
+                onAnnounce(from, announce);
+            }
+        } else if (hasQuorum && !own.isBlank() && !peers.isElsewhere(from)) {
+            peers.onAlive(from.address());
+            dispatch(from, envelope.message());
         }
         return ErrorCode.NONE;
+    }
+
+    private boolean mayJoin(Envelope envelope, QuorumMessage.Announce announce) {
+        return announce.first().voters().contains(local.self())
+                || strangers.isConfigured(envelope.from(), envelope.quorumId(), true);
+    }
+
+    /** Of two quorums of one cluster only the later recovered one remains. */
+    private ErrorCode onOtherQuorum(Envelope envelope) {
+        Uuid own = local.membership().quorumId();
+        Uuid other = envelope.quorumId();
+        String clusterId = context.clusterId().get();
+        if (envelope.message() instanceof QuorumMessage.Announce announce) {
+            if (Lineage.isLater(own, other)) {
+                announceTo(envelope.from().address(), false);
+            } else if (Lineage.isLater(other, own) && (clusterId == null || Lineage.isOfCluster(other, clusterId))) {
+                if (strangers.isConfigured(envelope.from(), other, false)) {
+                    giveWay(announce);
+                    return ErrorCode.NONE;
+                }
+                asksVoters = true;
+            }
+        }
+        return ErrorCode.INCONSISTENT_CLUSTER_ID;
+    }
+
+    private void giveWay(QuorumMessage.Announce recovered) {
+        leading = null;
+        leader = null;
+        peers.clear();
+        local.giveWay(recovered.first(), recovered.members());
+        store.onReplaced();
+    }
+
+    private List<HostPort> otherConfiguredVoters() {
+        TreeMap<Integer, HostPort> others = new TreeMap<>(context.voters());
+        others.remove(context.brokerId());
+        return List.copyOf(others.values());
+    }
+
+    private void onMarks(QuorumMessage.KnownMarks known) {
+        known.marks().forEach(mark -> marks.raise(mark.getKey(), mark.getValue()));
+        if (local.mark().isBelow(marks.of(local.membership().directoryId()))) {
+            leading = null;
+            leader = null;
+            local.onRestored();
+        }
     }
 
     private boolean isRunning() {
@@ -127,9 +194,7 @@ public final class Quorum {
 
     private void dispatch(Member from, QuorumMessage message) {
         if (message instanceof QuorumMessage.Engine carried) {
-            if (carried.directoryId().equals(local.membership().directoryId())) {
-                local.engine().ifPresent(engine -> engine.receive(from, carried.bytes()));
-            }
+            toEngine(from, carried);
         } else if (message instanceof QuorumMessage.ReadIndex answer) {
             store.onReadIndex(answer);
         } else if (message instanceof QuorumMessage.Description description) {
@@ -141,16 +206,50 @@ public final class Quorum {
         }
     }
 
+    private void toEngine(Member from, QuorumMessage.Engine carried) {
+        if (!carried.directoryId().equals(local.membership().directoryId())) {
+            return;
+        } else if (marks.admits(from, local.membership().members().voters())) {
+            local.engine().ifPresent(engine -> engine.receive(from, carried.bytes()));
+        } else if (!marks.hasHeard(from)) {
+            announceTo(from.address(), true);
+        }
+    }
+
     private void onAnnounce(Member from, QuorumMessage.Announce announce) {
         if (from.address().equals(context.address())) {
             return;
+        } else if (peers.isElsewhere(from)) {
+            if (announce.wantsReply()) {
+                announceTo(from.address(), false); // its preface shows the clone that it is behind
+            }
+            return;
         }
+        peers.onAlive(from.address());
         peers.onAnnounce(from, announce);
+        strangers.onPeer(from);
+        marks.onAnnounce(from);
         local.learn(announce.first(), announce.members());
         if (announce.wantsReply()) {
-            send(from.address(), announcement(false));
+            announceTo(from.address(), false);
         }
         refresh();
+    }
+
+    private void announceTo(HostPort address, boolean wantsReply) {
+        if (!isRunning() || address.equals(context.address())) {
+            return;
+        }
+        marks.raise(local.membership().directoryId(), local.mark());
+        if (leading != null) {
+            leading.raise(marks);
+        }
+        context.network()
+                .send(address, enclose(marks.of(local.membership().members())), enclose(announcement(wantsReply)));
+    }
+
+    private byte[] enclose(QuorumMessage message) {
+        return new Envelope(local.membership().quorumId(), local.self(), message).encode();
     }
 
     private QuorumMessage.Announce announcement(boolean wantsReply) {
@@ -174,28 +273,27 @@ public final class Quorum {
                 .members()
                 .all()
                 .forEach(member -> addresses.add(peers.current(member).address()));
-        if (leader == null) {
-            new TreeMap<>(context.voters()).forEach((id, address) -> {
-                if (id != context.brokerId()) {
-                    addresses.add(address);
-                }
-            });
+        // A recovered quorum calls the members of the former one, which may have a leader of their own.
+        if (leader == null
+                || asksVoters
+                || Lineage.isRecovered(local.membership().quorumId())) {
+            addresses.addAll(otherConfiguredVoters());
         }
         if (leading != null) {
             peers.all().forEach(peer -> addresses.add(peer.member().address()));
             state.sessions()
                     .forEach(session -> addresses.add(session.opened().owner().address()));
         }
-        addresses.remove(context.address());
         // Those that hold the log announce themselves to each other anyway.
-        QuorumMessage announcement =
-                announcement(leader == null || local.engine().isEmpty());
-        addresses.forEach(address -> send(address, announcement));
+        boolean wantsReply = leader == null || asksVoters || local.engine().isEmpty();
+        asksVoters = false;
+        addresses.forEach(address -> announceTo(address, wantsReply));
     }
 
     /** Draws the conclusions from what is known of the peers. */
     private void refresh() {
         peers.onAnnounce(local.self(), announcement(false));
+        marks.onAnnounce(local.self());
         if (local.membership().isBlank()) {
             formation.firstVoters().ifPresent(first -> local.learn(first, first));
             return;
@@ -216,19 +314,21 @@ public final class Quorum {
 
     private void publishView() {
         List<Member> voters = local.membership().members().voters();
-        int refusing = (int) voters.stream()
-                .filter(voter -> peers.refuses(peers.current(voter).address()))
-                .count();
+        Attendance attendance = Attendance.of(voters, peers);
+        int offline = attendance.offline();
+        int stopped = offline - attendance.silent().size();
         String role = voters.contains(local.self()) ? "follower" : "observer";
         view = leader == null
-                ? new QuorumView(QuorumView.NONE.role(), -1, view.term(), state.index(), voters.size(), refusing)
+                ? new QuorumView(
+                        QuorumView.NONE.role(), -1, view.term(), state.index(), voters.size(), offline, stopped)
                 : new QuorumView(
                         leading == null ? role : "leader",
                         leader.id(),
                         leader.term(),
                         state.index(),
                         voters.size(),
-                        refusing);
+                        offline,
+                        stopped);
     }
 
     private void resend() {
@@ -246,6 +346,9 @@ public final class Quorum {
         peers.forgetSilent();
         refresh();
         cutOff = peers.checkCutOff();
+        marks.tick(local.membership().members());
+        refounding.tick();
+        diagnosis.tick();
         announce();
         if (leading != null) {
             leading.tick();
@@ -270,10 +373,13 @@ public final class Quorum {
 
     private void send(HostPort address, QuorumMessage message) {
         if (address.equals(context.address())) {
-            context.loop().execute(lifetime.bind(() -> dispatch(local.self(), message)));
+            context.loop().execute(() -> {
+                if (isRunning()) {
+                    dispatch(local.self(), message);
+                }
+            });
         } else if (isRunning()) {
-            context.network()
-                    .send(address, new Envelope(local.membership().quorumId(), local.self(), message).encode());
+            context.network().send(address, enclose(message));
         }
     }
 
@@ -308,10 +414,16 @@ public final class Quorum {
         }
 
         @Override
+        public void onRejected(HostPort address) {
+            strangers.onRejected(address);
+        }
+
+        @Override
         public void onConnected(HostPort address) {
+            strangers.onConnected(address);
             if (isRunning()) {
                 peers.onAlive(address);
-                Quorum.this.send(address, announcement(true));
+                announceTo(address, true);
                 tellEngine(address, Consensus::onReachable);
                 if (leader != null && leader.address().equals(address)) {
                     resend();
@@ -321,7 +433,11 @@ public final class Quorum {
 
         @Override
         public void onRefused(HostPort address) {
+            strangers.onRefused(address);
             if (isRunning()) {
+                if (leading != null) {
+                    leading.raise(marks);
+                }
                 tellEngine(address, Consensus::onDead);
                 peers.onRefused(address);
                 if (leading != null) {

@@ -1,6 +1,7 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings and the ports of one broker's part in the quorum.
@@ -19,6 +21,8 @@ import java.util.random.RandomGenerator;
  * @param loop the store's loop
  * @param background waits for the disk; must not be busy with long work of others
  * @param storage gives a new, unopened instance over the same data with each call
+ * @param clusterId of the cluster to which the broker's disks belong; null while they are new
+ * @param migrates whether ZooKeeper may have that cluster, so that an empty quorum may form for it
  * @param exit ends the process for the given reason
  */
 public record QuorumContext(
@@ -34,6 +38,9 @@ public record QuorumContext(
         RandomGenerator random,
         Supplier<RaftStorage> storage,
         QuorumNetwork network,
+        Supplier<@Nullable String> clusterId,
+        boolean migrates,
+        Alarms alarms,
         Consumer<String> exit) {
     private static final int MAX_TICK_MS = 500;
     private static final int MIN_TICKS_PER_SESSION = 10;

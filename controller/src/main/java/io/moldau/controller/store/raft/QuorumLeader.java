@@ -25,6 +25,9 @@ final class QuorumLeader {
     private final QuorumContext context;
     private final Consensus consensus;
     private final int term;
+    /** The entries from here on have this term. */
+    private final long firstCommitIndex;
+
     private final StoreState state;
     private final Peers peers;
     private final BiConsumer<HostPort, QuorumMessage> send;
@@ -46,6 +49,7 @@ final class QuorumLeader {
         this.context = context;
         this.consensus = consensus;
         this.term = consensus.term();
+        this.firstCommitIndex = consensus.commitIndex();
         this.state = state;
         this.peers = peers;
         this.send = send;
@@ -53,6 +57,16 @@ final class QuorumLeader {
 
     int term() {
         return term;
+    }
+
+    /** Records what the followers have acknowledged, which is more than they have announced. */
+    void raise(Marks marks) {
+        for (Member member : consensus.members().all()) {
+            long index = consensus.matchIndex(member);
+            if (member.id() != context.brokerId() && index >= firstCommitIndex) {
+                marks.raise(member.directoryId(), new Mark(term, index));
+            }
+        }
     }
 
     void handle(Member from, QuorumMessage message) {

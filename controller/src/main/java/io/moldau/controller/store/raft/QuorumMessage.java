@@ -4,6 +4,7 @@ import io.moldau.protocol.wire.Uuid;
 import io.moldau.protocol.wire.WireReader;
 import io.moldau.protocol.wire.WireWriter;
 import java.util.List;
+import java.util.Map;
 
 /** What brokers tell each other about the quorum. Any message may be lost, late or doubled; senders repeat them. */
 @SuppressWarnings("ArrayRecordComponent") // messages are carried, never compared
@@ -19,6 +20,7 @@ sealed interface QuorumMessage {
     byte DESCRIBE = 8;
     byte DESCRIPTION = 9;
     byte CHANGE_MEMBERS = 10;
+    byte KNOWN_MARKS = 11;
 
     void write(WireWriter out);
 
@@ -40,6 +42,7 @@ sealed interface QuorumMessage {
             case DESCRIPTION -> new Description(in.readInt64(), Members.read(in), QuorumStatus.read(in));
             case CHANGE_MEMBERS ->
                 new ChangeMembers(in.readInt64(), Codec.constant(in, Consensus.Change.class), Member.read(in));
+            case KNOWN_MARKS -> new KnownMarks(Codec.list(in, each -> Map.entry(each.readUuid(), Mark.read(each))));
             default -> throw Codec.unknown("message", type);
         };
     }
@@ -48,7 +51,7 @@ sealed interface QuorumMessage {
      * What the sender knows of the first and of the committed members, and whether it leads.
      *
      * @param term of the leader that the sender is or hears; 0 without one
-     * @param configuredVoters the ids in its {@code quorum.voters}, ascending
+     * @param configuredVoters the ids in its {@code quorum.voters}, ascending; none if no empty quorum may form with it
      */
     record Announce(
             Members first, Members members, int term, boolean leads, boolean wantsReply, List<Integer> configuredVoters)
@@ -73,6 +76,18 @@ sealed interface QuorumMessage {
             out.writeBool(leads);
             out.writeBool(wantsReply);
             out.writeList(configuredVoters, (id, each) -> each.writeInt32(id));
+        }
+    }
+
+    /** The highest marks that the sender knows, by directory id. The preface of an {@link Announce}. */
+    record KnownMarks(List<Map.Entry<Uuid, Mark>> marks) implements QuorumMessage {
+        @Override
+        public void write(WireWriter out) {
+            out.writeInt8(KNOWN_MARKS);
+            out.writeList(marks, (known, each) -> {
+                each.writeUuid(known.getKey());
+                known.getValue().write(each);
+            });
         }
     }
 

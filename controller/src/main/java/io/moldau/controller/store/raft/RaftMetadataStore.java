@@ -170,6 +170,13 @@ final class RaftMetadataStore implements MetadataStore {
         listener.accept(new SessionEvent.Established(sessionId));
     }
 
+    /** The state starts again with the log of another quorum, in which the session's id means something else. */
+    void onReplaced() {
+        if (requests != null) {
+            lose(requests, "a recovered quorum has taken the place of that one");
+        }
+    }
+
     private void lose(SessionRequests ended, String reason) {
         LOG.warn("session {} with the quorum is lost: {}", sessionId, reason);
         requests = null;

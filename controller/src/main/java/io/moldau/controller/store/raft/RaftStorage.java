@@ -3,6 +3,7 @@ package io.moldau.controller.store.raft;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,4 +59,11 @@ public interface RaftStorage extends Closeable {
      * @throws IllegalArgumentException if an index does not fit the log
      */
     void write(List<? extends Change> changes) throws IOException;
+
+    /**
+     * Replaces all that is stored by the result of the changes, atomically, and keeps a copy of it for the operator.
+     *
+     * @return the name of that copy; empty if nothing was stored
+     */
+    Optional<String> replace(List<? extends Change> changes) throws IOException;
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -21,8 +22,23 @@ public final class StorageWriter {
     /** Belongs to the running call. */
     private @Nullable RaftStorage storage;
 
+    private Mark mark = Mark.NONE;
+
     StorageWriter(QuorumContext context) {
         this.context = context;
+    }
+
+    /** Of what is durable. */
+    Mark mark() {
+        return mark;
+    }
+
+    /** See {@link RaftStorage#replace}. */
+    void replace(List<RaftStorage.Change> changes, Consumer<Optional<String>> done) {
+        call(() -> Objects.requireNonNull(storage).replace(changes), kept -> {
+            mark = Mark.NONE;
+            done.accept(kept);
+        });
     }
 
     /** Reads what is stored, including all earlier writes. */
@@ -33,7 +49,10 @@ public final class StorageWriter {
                     storage = context.storage().get();
                     return storage.open();
                 },
-                done);
+                stored -> {
+                    mark = Mark.of(stored);
+                    done.accept(stored);
+                });
     }
 
     /** Writes all changes or none, and runs {@code durable} after the fsync. */
@@ -43,7 +62,10 @@ public final class StorageWriter {
                     Objects.requireNonNull(storage).write(changes);
                     return true;
                 },
-                written -> durable.run());
+                written -> {
+                    changes.forEach(change -> mark = mark.after(change));
+                    durable.run();
+                });
     }
 
     void close(Runnable done) {

@@ -97,9 +97,9 @@ final class StoreState implements Consensus.StateMachine {
     private long index;
 
     /** @param onChange runs inside the engine, and must only post a task */
-    StoreState(QuorumContext context, Runnable onChange) {
-        this.chunkBytes = context.chunkBytes();
-        this.maxRecent = context.snapshotEntries();
+    StoreState(int chunkBytes, int maxRecent, Runnable onChange) {
+        this.chunkBytes = chunkBytes;
+        this.maxRecent = maxRecent;
         this.onChange = onChange;
     }
 
@@ -180,8 +180,12 @@ final class StoreState implements Consensus.StateMachine {
 
     @Override
     public List<byte[]> snapshot() {
+        return snapshot(index, tree, List.copyOf(sessions()), chunkBytes);
+    }
+
+    static List<byte[]> snapshot(long index, Tree tree, List<Session> sessions, int chunkBytes) {
         List<byte[]> chunks = new ArrayList<>();
-        chunks.add(new Header(index, tree.czxid(), List.copyOf(sessions())).encode());
+        chunks.add(new Header(index, tree.czxid(), sessions).encode());
         chunks.addAll(tree.chunks(chunkBytes));
         return chunks;
     }

@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Tree {
     private static final String ROOT = "/";
     private static final int NO_VERSION = -1;
+    private static final Pattern SEQUENTIAL = Pattern.compile("[01]\\d{9}$");
 
     private final Watches watches;
     /** In the order of creation, so that parents come first. A failed transaction leaves the order alone. */
@@ -60,6 +65,47 @@ final class Tree {
         return nodes.containsKey(path)
                 ? Outcome.done(List.copyOf(children.getOrDefault(path, Set.of())))
                 : Outcome.refused(StoreError.NO_NODE, "list " + path);
+    }
+
+    SortedMap<String, StoredNode> persistentNodes() {
+        SortedMap<String, StoredNode> persistent = new TreeMap<>();
+        nodes.forEach((path, node) -> persistent.put(path, node.stored()));
+        persistent.keySet().removeAll(ephemeral);
+        persistent.remove(ROOT);
+        return Collections.unmodifiableSortedMap(persistent);
+    }
+
+    /** A tree of the persistent ones among the given nodes, whose sequence numbers continue those of this one. */
+    Tree successor(Map<String, StoredNode> given, long nextCzxid, long wallMs) {
+        Tree next = new Tree(new Watches(), nextCzxid);
+        StoredNode emptyParent = new StoredNode(StoreOp.NO_DATA, 0, nextCzxid, wallMs, 0);
+        new TreeMap<>(given).forEach((path, node) -> {
+            if (node.ephemeralOwner() == 0 && !path.equals(ROOT)) {
+                next.insert(path, node, emptyParent);
+            }
+        });
+        next.nodes.replaceAll((path, node) -> new Node(
+                node.stored(),
+                node.childCount(),
+                Math.max(node.created(), nodes.getOrDefault(path, node).created())));
+        return next;
+    }
+
+    private void insert(String path, StoredNode node, StoredNode emptyParent) {
+        if (!isValidPath(path)) {
+            throw new IllegalArgumentException("no node can have the path " + path);
+        } else if (!nodes.containsKey(parentOf(path))) {
+            insert(parentOf(path), emptyParent, emptyParent);
+        }
+        Node parent = Objects.requireNonNull(nodes.get(parentOf(path)));
+        Matcher sequential = SEQUENTIAL.matcher(path);
+        int last = Math.max(parent.created(), sequential.find() ? Integer.parseInt(sequential.group()) : 0);
+        put(parentOf(path), new Node(parent.stored(), parent.childCount() + 1, last + 1));
+        put(path, new Node(node, 0, 0));
+    }
+
+    private static boolean isValidPath(String path) {
+        return path.startsWith("/") && StorePaths.isValidName(nameOf(path)) && !path.contains("//");
     }
 
     /** Applies all operations or none. */
@@ -212,10 +258,7 @@ final class Tree {
                     : op.path();
             if (find(path) != null) {
                 return refused(StoreError.NODE_EXISTS, op);
-            } else if (parent.stored().ephemeralOwner() != 0
-                    || !path.startsWith("/")
-                    || !StorePaths.isValidName(nameOf(path))
-                    || path.contains("//")) {
+            } else if (parent.stored().ephemeralOwner() != 0 || !isValidPath(path)) {
                 return refused(StoreError.FAILED, op);
             }
             long owner = op.lifetime() == StoreOp.Lifetime.EPHEMERAL ? sessionId : 0;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs the calls of operators. Each asks the leader for the members again and again, and requests the next step towards
@@ -24,17 +25,22 @@ final class VoterChanges implements QuorumAdmin {
 
     private final QuorumContext context;
     private final Consumer<QuorumMessage> toLeader;
+    private final Diagnosis diagnosis;
     /** By nonce. */
     private final Map<Long, Consumer<QuorumMessage.Description>> calls = new HashMap<>();
 
-    VoterChanges(QuorumContext context, Consumer<QuorumMessage> toLeader) {
+    VoterChanges(QuorumContext context, Consumer<QuorumMessage> toLeader, Diagnosis diagnosis) {
+        this.diagnosis = diagnosis;
         this.context = context;
         this.toLeader = toLeader;
     }
 
     @Override
     public CompletableFuture<QuorumStatus> describe() {
-        return poll(DESCRIBE_TIMEOUT_MS, "the quorum has no leader: a majority of the voters must run", now -> true);
+        return poll(
+                diagnosis.hasLostMajority() ? 0 : DESCRIBE_TIMEOUT_MS,
+                () -> "the quorum has no leader: " + diagnosis.whyNoLeader(),
+                now -> true);
     }
 
     @Override
@@ -132,13 +138,13 @@ final class VoterChanges implements QuorumAdmin {
                 .thenAccept(check)
                 .thenCompose(checked -> poll(
                         CHANGE_TIMEOUT_MS,
-                        "the change of the voters is not complete yet: check their status, and repeat it",
+                        () -> "the change of the voters is not complete yet: check their status, and repeat it",
                         step));
     }
 
     /** Passes descriptions to {@code step} until it returns true or throws an {@link ApiException}. */
     private CompletableFuture<QuorumStatus> poll(
-            long timeoutMs, String onTimeout, Predicate<QuorumMessage.Description> step) {
+            long timeoutMs, Supplier<String> onTimeout, Predicate<QuorumMessage.Description> step) {
         CompletableFuture<QuorumStatus> result = new CompletableFuture<>();
         long nonce = context.random().nextLong();
         calls.put(nonce, now -> {
@@ -153,7 +159,8 @@ final class VoterChanges implements QuorumAdmin {
         Loop.Timer timeout = context.loop()
                 .schedule(
                         timeoutMs,
-                        () -> result.completeExceptionally(new ApiException(ErrorCode.REQUEST_TIMED_OUT, onTimeout)));
+                        () -> result.completeExceptionally(
+                                new ApiException(ErrorCode.REQUEST_TIMED_OUT, onTimeout.get())));
         ask(nonce);
         return result.whenComplete((status, error) -> {
             timeout.cancel();

@@ -10,6 +10,9 @@ import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.runtime.Alarm;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualLoop;
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumScene {
     static final int SESSION_TIMEOUT_MS = 6_000;
     static final int SNAPSHOT_ENTRIES = 20;
+    private static final String ALIAS = "alias";
 
     final ManualScheduler scheduler = new ManualScheduler();
     final ManualLoop loop = scheduler.loop("store");
@@ -56,6 +60,22 @@ final class QuorumScene {
 
     /** The quorum.voters of the brokers that start from now on. */
     List<Integer> configuredVoters = List.of(1, 2, 3);
+
+    /** Whether that setting has other names for them than they advertise. */
+    boolean usesAliases;
+
+    /** By port, where the broker id differs from it. */
+    final Map<Integer, Integer> brokerIds = new HashMap<>();
+
+    /** The cluster that the disks of each broker name. */
+    final Map<Integer, String> clusterIds = new HashMap<>();
+
+    /** Brokers that neither send nor get prefaces, like those of the first release. */
+    final Set<Integer> withoutPrefaces = new HashSet<>();
+
+    Consumer<String> onExit = reason -> {
+        throw new AssertionError(reason);
+    };
 
     private final Random random = new Random(1);
     private final Map<Integer, Running> running = new TreeMap<>();
@@ -86,6 +106,18 @@ final class QuorumScene {
 
     void wipe(int id) {
         disks.remove(id);
+    }
+
+    MemoryStorage disk(int id) {
+        return disks.computeIfAbsent(id, blank -> new MemoryStorage());
+    }
+
+    List<Alarm> alarms(int id) {
+        return Objects.requireNonNull(running.get(id)).alarms.raised();
+    }
+
+    String whyNoLeader(int id) {
+        return answer(done -> done.accept(quorum(id).whyNoLeader()));
     }
 
     Quorum quorum(int id) {
@@ -154,17 +186,23 @@ final class QuorumScene {
         private final int id;
         private final Quorum quorum;
         private final List<SessionEvent> events = new ArrayList<>();
-        private Consumer<HostPort> onRefused = address -> {};
+        private final Alarms alarms = new Alarms();
+        private final HostPort address;
+        private final Map<HostPort, Running> connected = new HashMap<>();
+        private QuorumNetwork.@Nullable Listener hints;
 
         Running(int id) {
             this.id = id;
-            MemoryStorage disk = disks.computeIfAbsent(id, blank -> new MemoryStorage());
+            this.address = address(id);
+            MemoryStorage disk = disk(id);
             this.quorum = new Quorum(
                     new QuorumContext(
-                            id,
-                            address(id),
+                            brokerIds.getOrDefault(id, id),
+                            address,
                             configuredVoters.stream()
-                                    .collect(Collectors.toMap(voter -> voter, voter -> address(voter))),
+                                    .collect(Collectors.toMap(
+                                            voter -> brokerIds.getOrDefault(voter, voter),
+                                            voter -> new HostPort(usesAliases ? ALIAS : host, voter))),
                             SESSION_TIMEOUT_MS,
                             SNAPSHOT_ENTRIES,
                             100,
@@ -174,29 +212,52 @@ final class QuorumScene {
                             random,
                             () -> disk,
                             this,
-                            reason -> loop.execute(() -> {
-                                throw new AssertionError(reason);
-                            })),
+                            () -> clusterIds.get(id),
+                            false,
+                            alarms,
+                            reason -> loop.execute(() -> onExit.accept(reason))),
                     MicroRaftConsensus::new);
         }
 
         @Override
         public void start(QuorumNetwork.Listener listener) {
-            onRefused = listener::onRefused;
+            hints = listener;
         }
 
         @Override
         public void send(HostPort address, byte[] message) {
+            send(address, List.of(message));
+        }
+
+        @Override
+        public void send(HostPort address, byte[] preface, byte[] message) {
+            send(
+                    address,
+                    withoutPrefaces.contains(address.port()) || withoutPrefaces.contains(id)
+                            ? List.of(message)
+                            : List.of(preface, message));
+        }
+
+        private void send(HostPort address, List<byte[]> messages) {
+            QuorumNetwork.Listener listener = Objects.requireNonNull(hints);
             int to = address.port();
             loop.schedule(1, () -> {
-                if (!running.containsKey(to) || !address.host().equals(host)) {
-                    onRefused.accept(address);
+                Running receiver = running.get(to);
+                if (receiver == null || !List.of(host, ALIAS).contains(address.host())) {
+                    listener.onRefused(address);
                 } else if (!isolated.contains(id)
                         && !isolated.contains(to)
                         && !deaf.contains(to)
                         && !cutLinks.contains(List.of(id, to))
                         && !cutLinks.contains(List.of(to, id))) {
-                    quorum(to).receive(message);
+                    if (connected.put(address, receiver) != receiver) {
+                        listener.onConnected(address);
+                    }
+                    for (byte[] message : messages) {
+                        if (receiver.quorum.receive(message) == ErrorCode.INCONSISTENT_CLUSTER_ID) {
+                            listener.onRejected(address);
+                        }
+                    }
                 }
             });
         }
@@ -210,7 +271,10 @@ final class QuorumScene {
         }
     }
 
-    private static final class MemoryStorage implements RaftStorage {
+    static final class MemoryStorage implements RaftStorage {
+        /** What {@link #replace} has kept. */
+        final List<RaftStorage.Stored> kept = new ArrayList<>();
+
         private final List<RaftStorage.Entry> entries = new ArrayList<>();
         private byte[] identity = {};
         private RaftStorage.Vote vote = new RaftStorage.Vote(0, RaftStorage.Vote.NOBODY);
@@ -219,6 +283,22 @@ final class QuorumScene {
         @Override
         public RaftStorage.Stored open() {
             return new RaftStorage.Stored(identity, vote, snapshot, List.copyOf(entries));
+        }
+
+        void restore(RaftStorage.Stored copy) {
+            identity = copy.identity();
+            vote = copy.vote();
+            snapshot = copy.snapshot();
+            entries.clear();
+            entries.addAll(copy.entries());
+        }
+
+        @Override
+        public Optional<String> replace(List<? extends RaftStorage.Change> changes) {
+            kept.add(open());
+            restore(new MemoryStorage().open());
+            write(changes);
+            return Optional.of("a copy");
         }
 
         @Override
