@@ -11,9 +11,12 @@ import io.moldau.broker.api.txn.InitProducerIdHandler;
 import io.moldau.broker.api.txn.ListTransactionsHandler;
 import io.moldau.broker.api.txn.TransactionCalls;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.txn.FinalizedFeatures;
+import io.moldau.broker.txn.MinIsrIncrease;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionCoordinatorKind;
 import io.moldau.broker.txn.TransactionCoordinatorLookup;
@@ -22,6 +25,7 @@ import io.moldau.broker.txn.TransactionVerifier;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.transport.client.Dialer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The part of a broker's graph that serves transactions: the transaction coordinators, and their requests to other
@@ -49,6 +53,8 @@ final class TransactionGraph {
         this.producerIds = new ProducerIds(ports.controllerLoop(), producerIdBlocks);
         this.lookup = new TransactionCoordinatorLookup(ports.store(), metadata::image);
         metadata.listen(lookup::onImage);
+        metadata.listen(new MinIsrIncrease(
+                ports.store(), config.topicCreation().transactions().minIsr())::onImage);
         String listener = config.network().interBrokerListener();
         this.verifier = new TransactionVerifier(
                 lookup::coordinatorOf,
@@ -62,6 +68,14 @@ final class TransactionGraph {
                 config.transactions().log(),
                 ports.partitionLoops(),
                 ports.clock());
+    }
+
+    /** Applies the transaction version that the operator allows, now and after each change. At startup. */
+    void follow(CurrentBrokerConfig config) {
+        Consumer<BrokerConfig> allow =
+                now -> lookup.allow(now.settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY));
+        allow.accept(config.get());
+        config.listen(allow);
     }
 
     Coordinators<TransactionCoordinator> coordinators() {

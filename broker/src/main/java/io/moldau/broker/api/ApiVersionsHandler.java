@@ -75,11 +75,13 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
                 .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offerToMoldau : offer)
                 .finalizedFeaturesEpoch(now.epoch());
+        if (now.epoch() >= 0) {
+            response.supportedFeatures(List.of(new SupportedFeatureKey(
+                    ClusterFeatures.TRANSACTION_VERSION, (short) 1, (short) FinalizedFeatures.EPOCH_PER_TRANSACTION)));
+        }
         if (level > 0) {
-            response.supportedFeatures(
-                            List.of(new SupportedFeatureKey(ClusterFeatures.TRANSACTION_VERSION, (short) 1, level)))
-                    .finalizedFeatures(
-                            List.of(new FinalizedFeatureKey(ClusterFeatures.TRANSACTION_VERSION, level, level)));
+            response.finalizedFeatures(
+                    List.of(new FinalizedFeatureKey(ClusterFeatures.TRANSACTION_VERSION, level, level)));
         }
         request.respond(response.build());
     }

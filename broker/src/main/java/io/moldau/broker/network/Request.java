@@ -41,6 +41,9 @@ public final class Request {
     /** How long the requests of a connection that ends may wait for their answers. */
     private static final long MAX_ANSWER_MS = 30_000;
 
+    /** How many turns of its loop a connection gets to report an end that has arrived right behind a request. */
+    private static final int TURNS_TO_SEE_END = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger(Request.class);
 
     private final ClientConnection connection;
@@ -59,6 +62,7 @@ public final class Request {
     private @Nullable ByteBuf frame;
     private @Nullable Outcome outcome;
     private @Nullable Runnable whenAbandoned;
+    private volatile boolean abandoned;
 
     /** Turns an error into a response, or null if the API has none for it; set when the body has been read. */
     private Function<ApiException, @Nullable ApiMessage> failure = error -> null;
@@ -253,8 +257,45 @@ public final class Request {
         }
     }
 
+    /** Whether the client is still connected, as far as this broker has noticed. Any thread. */
+    public boolean isAwaited() {
+        return !abandoned;
+    }
+
+    /**
+     * Stops a change that its client has given up; to be called right before the change is stored. Any thread.
+     *
+     * @throws ApiException unless the request {@link #isAwaited is awaited}
+     */
+    public void requireAwaited() {
+        if (abandoned) {
+            throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "the client has disconnected");
+        }
+    }
+
+    /**
+     * Runs {@code task} on the connection's loop, or drops the request if its client has disconnected already. A client
+     * closes its connection when a request times out; a broker that was paused reads the request before it sees that.
+     */
+    public void runIfAwaited(Runnable task) {
+        runIfAwaited(task, TURNS_TO_SEE_END);
+    }
+
+    private void runIfAwaited(Runnable task, int turns) {
+        if (abandoned) {
+            LOG.info("drops {}: the client has disconnected", this);
+            respondNothing();
+        } else if (turns == 0) {
+            task.run();
+        } else {
+            // Unlike a posted task, a timer lets the loop read its sockets first.
+            loop.schedule(0, () -> runIfAwaited(task, turns - 1));
+        }
+    }
+
     /** The client has disconnected: drops the response, or runs the task of {@link #onAbandoned} if there is none. */
     void abandon() {
+        abandoned = true;
         Runnable task = whenAbandoned;
         if (outcome != null) {
             outcome.dispose();

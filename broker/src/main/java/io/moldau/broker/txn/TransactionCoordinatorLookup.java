@@ -6,6 +6,7 @@ import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.store.BrokerNode;
+import io.moldau.controller.store.FeatureNode;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StorePaths;
@@ -43,12 +44,13 @@ public final class TransactionCoordinatorLookup {
 
     private volatile FinalizedFeatures features = FinalizedFeatures.UNKNOWN;
 
-    /**
-     * What a broker supports, according to its registration.
-     *
-     * @param brokerEpoch grows with each registration in the cluster
-     */
-    private record BrokerFeatures(long brokerEpoch, boolean coordinates, int transactionVersion) {}
+    /** The highest transaction version that the operator allows. Controller loop. */
+    private int allowedVersion;
+
+    private boolean raisedFeatureEpoch;
+
+    /** What a broker supports, according to its registration. */
+    private record BrokerFeatures(boolean coordinates, int transactionVersion) {}
 
     /** @param image the cluster as it is known now; any thread */
     public TransactionCoordinatorLookup(MetadataStore store, Supplier<MetadataImage> image) {
@@ -61,6 +63,7 @@ public final class TransactionCoordinatorLookup {
         if (store.sessionId() != sessionId) {
             sessionId = store.sessionId();
             watched.clear();
+            raisedFeatureEpoch = false;
         }
         Set<Integer> ids = new HashSet<>(next.brokers().keySet());
         ids.addAll(brokerFeatures.keySet());
@@ -88,36 +91,39 @@ public final class TransactionCoordinatorLookup {
     private static BrokerFeatures featuresOf(StoredNode registration) {
         try {
             return new BrokerFeatures(
-                    registration.czxid(),
-                    BrokerNode.coordinatesTransactions(registration),
-                    BrokerNode.transactionVersion(registration));
+                    BrokerNode.coordinatesTransactions(registration), BrokerNode.transactionVersion(registration));
         } catch (MalformedNodeException e) {
             LOG.error("a broker's registration is ignored: {}", e.getMessage());
-            return new BrokerFeatures(registration.czxid(), false, 0);
+            return new BrokerFeatures(false, 0);
         }
     }
 
-    /**
-     * Finalizes the lowest version that a registered broker supports. The features' epoch is the highest broker epoch,
-     * so it rises when an older broker joins. When that broker leaves, the epoch rises by one.
-     */
+    /** Sets the highest transaction version that producers may use; on the controller loop, or before it runs this. */
+    public void allow(int transactionVersion) {
+        allowedVersion = transactionVersion;
+        updateFeatures();
+    }
+
+    /** Finalizes the lowest of the version that the operator allows and those that the registered brokers support. */
     private void updateFeatures() {
         Map<Integer, BrokerFeatures> known = brokerFeatures;
-        if (known.isEmpty() || !known.keySet().containsAll(image.get().brokers().keySet())) {
-            return;
-        }
-        long epoch = FinalizedFeatures.UNKNOWN.epoch();
-        int version = FinalizedFeatures.EPOCH_PER_TRANSACTION;
+        int version = allowedVersion;
         for (BrokerFeatures broker : known.values()) {
-            epoch = Math.max(epoch, broker.brokerEpoch());
             version = Math.min(version, broker.transactionVersion());
         }
-        FinalizedFeatures last = features;
-        boolean isNew = version != last.transactionVersion();
-        features = new FinalizedFeatures(Math.max(epoch, last.epoch() + (isNew ? 1 : 0)), version);
-        if (isNew) {
+        if (version == FinalizedFeatures.EPOCH_PER_TRANSACTION) {
+            if (known.isEmpty()
+                    || !known.keySet().containsAll(image.get().brokers().keySet())) {
+                return;
+            } else if (!raisedFeatureEpoch) {
+                raisedFeatureEpoch = true;
+                FeatureNode.raiseEpochAboveZero(store, raised -> raisedFeatureEpoch = raised);
+            }
+        }
+        if (version != features.transactionVersion()) {
             LOG.info("the cluster has transaction version {}", version);
         }
+        features = FinalizedFeatures.of(version);
     }
 
     /** The features that every broker supports. */

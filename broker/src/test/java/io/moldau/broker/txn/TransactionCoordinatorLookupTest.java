@@ -7,13 +7,14 @@ import io.moldau.broker.api.cluster.OneBroker;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.store.BrokerNode;
+import io.moldau.controller.store.FeatureNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Producers get an epoch with each transaction (KIP-890) where every live broker is Moldau. */
+/** Producers get an epoch with each transaction (KIP-890) where that is allowed and every live broker is Moldau. */
 class TransactionCoordinatorLookupTest {
 
     private final OneBroker broker = new OneBroker();
@@ -24,6 +25,7 @@ class TransactionCoordinatorLookupTest {
     void followBrokers() {
         broker.loop.call(() -> {
             broker.metadata.listen(lookup::onImage);
+            lookup.allow(2);
             lookup.onImage(broker.metadata.image());
         });
         broker.scheduler.runReady();
@@ -64,11 +66,33 @@ class TransactionCoordinatorLookupTest {
         join(3, true);
         FinalizedFeatures last = lookup.features();
         assertThat(last.transactionVersion()).isZero();
-        assertThat(List.of(alone, two, mixed, again, last))
+        assertThat(List.of(mixed, last))
                 .as("clients believe the highest epoch")
-                .extracting(FinalizedFeatures::epoch)
-                .isSorted()
-                .doesNotHaveDuplicates();
+                .allMatch(off -> off.epoch() > Math.max(two.epoch(), again.epoch()));
+    }
+
+    @Test
+    void producersGetVersionTwoOnlyIfTheOperatorAllowsIt() {
+        assertThat(broker.config.settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY))
+                .isZero();
+        var unasked = new TransactionCoordinatorLookup(broker.store, broker.metadata::image);
+        broker.loop.call(() -> unasked.onImage(broker.metadata.image()));
+        broker.scheduler.runReady();
+
+        assertThat(unasked.features().transactionVersion()).isZero();
+        assertThat(unasked.features().epoch()).as("overrules any broker epoch").isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void theFeaturesOfAKafkaBrokerOverruleVersionTwo() {
+        int[] kafkaEpoch = {-1};
+        broker.loop.call(() -> broker.store.read(
+                FeatureNode.PATH,
+                read -> kafkaEpoch[0] = read.value().orElseThrow().version()));
+        broker.scheduler.runReady();
+
+        assertThat(lookup.features().transactionVersion()).isEqualTo(2);
+        assertThat(lookup.features().epoch()).isNotNegative().isLessThan(kafkaEpoch[0]);
     }
 
     /** The controller may not notice that the broker was away. */

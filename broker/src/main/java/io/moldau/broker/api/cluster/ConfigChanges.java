@@ -4,6 +4,7 @@ import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.config.BrokerConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.protocol.api.ApiException;
@@ -62,6 +63,11 @@ public final class ConfigChanges {
          * @throws ApiException to refuse the change
          */
         Map<String, String> apply(ConfigValidator validator, Map<String, String> before);
+    }
+
+    /** The configuration in force on this broker. */
+    BrokerConfig brokerConfig() {
+        return broker.get();
     }
 
     /** The loop on which the store answers. */
