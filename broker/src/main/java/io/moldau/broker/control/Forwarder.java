@@ -66,17 +66,19 @@ public final class Forwarder {
      *
      * @param version the version that the client used, which the controller must support too
      * @param timeoutMs how long to look for a controller; its response may take longer
+     * @return gives the request up, on any thread: it is not sent again, and the controller sees its connection end
      */
-    public void forward(ApiMessage request, int version, int timeoutMs, Listener listener) {
+    public Runnable forward(ApiMessage request, int version, int timeoutMs, Listener listener) {
+        ForwardedRequest forwarded =
+                new ForwardedRequest(request, version, dialer.clock().monotonicMs() + timeoutMs, listener);
         dialer.loop().run(() -> {
-            if (inFlight >= MAX_IN_FLIGHT) {
-                listener.onUnsent();
-                return;
+            if (++inFlight > MAX_IN_FLIGHT) {
+                forwarded.end(listener::onUnsent);
+            } else {
+                forwarded.begin();
             }
-            inFlight++;
-            long deadlineMs = dialer.clock().monotonicMs() + timeoutMs;
-            new ForwardedRequest(request, version, deadlineMs, listener).begin();
         });
+        return () -> dialer.loop().execute(forwarded::cancel);
     }
 
     private Optional<Endpoint> controller() {
@@ -103,7 +105,17 @@ public final class Forwarder {
             this.listener = listener;
         }
 
+        void cancel() {
+            end(listener::onLost);
+            if (channel != null) {
+                channel.close();
+            }
+        }
+
         void begin() {
+            if (ended) {
+                return;
+            }
             sent = false;
             Optional<Endpoint> controller = controller();
             if (controller.isEmpty()) {

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -91,12 +92,21 @@ public final class ScramUsers {
 
     /** Carries out a request; {@code done} receives one result for each user. */
     public void alter(AlterUserScramCredentialsRequest request, Consumer<List<AlterUserScramCredentialsResult>> done) {
-        alterRest(UserChange.allOf(request), new ArrayList<>(), done);
+        alter(request, () -> true, done);
+    }
+
+    /** Carries out a request as long as {@code isAwaited} holds; the results of the remaining users mean nothing. */
+    public void alter(
+            AlterUserScramCredentialsRequest request,
+            BooleanSupplier isAwaited,
+            Consumer<List<AlterUserScramCredentialsResult>> done) {
+        alterRest(UserChange.allOf(request), isAwaited, new ArrayList<>(), done);
     }
 
     /** One user after the other: a long request must not delay the controller's requests to the store. */
     private void alterRest(
             List<UserChange> changes,
+            BooleanSupplier isAwaited,
             List<AlterUserScramCredentialsResult> results,
             Consumer<List<AlterUserScramCredentialsResult>> done) {
         loop.execute(() -> {
@@ -105,14 +115,14 @@ public final class ScramUsers {
                 return;
             }
             UserChange change = changes.get(results.size());
-            write(change, (error, message) -> {
+            write(change, isAwaited, (error, message) -> {
                 results.add(new AlterUserScramCredentialsResult(change.user(), error.code(), message));
-                alterRest(changes, results, done);
+                alterRest(changes, isAwaited, results, done);
             });
         });
     }
 
-    private void write(UserChange change, BiConsumer<ErrorCode, @Nullable String> done) {
+    private void write(UserChange change, BooleanSupplier isAwaited, BiConsumer<ErrorCode, @Nullable String> done) {
         try {
             change.validate();
         } catch (ApiException e) {
@@ -122,7 +132,7 @@ public final class ScramUsers {
         ConfigEntity entity = ConfigEntity.user(change.user());
         AtomicBoolean applies = new AtomicBoolean();
         UnaryOperator<Map<String, String>> edit = before -> {
-            applies.set(change.appliesTo(before));
+            applies.set(isAwaited.getAsBoolean() && change.appliesTo(before));
             return applies.get() ? change.applyTo(before) : before;
         };
         new ConfigWriter(store).change(entity, edit, stored -> {

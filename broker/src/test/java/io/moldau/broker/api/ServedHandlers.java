@@ -140,6 +140,26 @@ public final class ServedHandlers {
         return server;
     }
 
+    /** Closes the client's connection, as after a timeout, and runs all due tasks. */
+    public void disconnect() {
+        client.call(channel::close);
+        scheduler.runReady();
+    }
+
+    /** Sends a request and disconnects before the server runs, as the client of a paused broker does. */
+    public void sendAndDisconnect(ApiMessage request) {
+        client.call(() -> {
+            channel.send(Call.of(request, ApiMessage.class, TIMEOUT_MS, new RpcCallback<ApiMessage>() {
+                @Override
+                public void onResponse(ApiMessage response, int version) {}
+
+                @Override
+                public void onFailure(RpcFailure failure) {}
+            }));
+        });
+        disconnect();
+    }
+
     /** Sends a request in the highest version, and runs all due tasks. */
     public <R extends ApiMessage> Answer<R> ask(ApiMessage request, Class<R> responseType) {
         return ask(request, request.apiKey().highestVersion(), responseType);

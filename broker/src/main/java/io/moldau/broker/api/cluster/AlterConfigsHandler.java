@@ -34,11 +34,19 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
 
     @Override
     public void handle(Request request, AlterConfigsRequest message) {
-        answer(request.access(), message, request::respond);
+        answer(request.access(), request::requireAwaited, message, request::respond);
     }
 
-    /** Answers once, on the store's loop; the results are in the order of the request. */
-    void answer(Access access, AlterConfigsRequest message, Consumer<AlterConfigsResponse> respond) {
+    /**
+     * Answers once, on the store's loop; the results are in the order of the request.
+     *
+     * @param requireAwaited throws an {@link ApiException} once the client has given up
+     */
+    void answer(
+            Access access,
+            Runnable requireAwaited,
+            AlterConfigsRequest message,
+            Consumer<AlterConfigsResponse> respond) {
         Set<ConfigResource> duplicates = Duplicates.in(
                 message.resources().stream().map(AlterConfigsHandler::resource).toList());
         Gather.<AlterConfigsResource, AlterConfigsResourceResponse>each(
@@ -57,7 +65,10 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
                     } else {
                         changes.change(
                                 resource(requested),
-                                (validator, before) -> replacement(requested, validator),
+                                (validator, before) -> {
+                                    requireAwaited.run();
+                                    return replacement(requested, validator);
+                                },
                                 message.validateOnly(),
                                 refusal -> done.accept(response(requested, refusal)));
                     }

@@ -36,12 +36,19 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
 
     @Override
     public void handle(Request request, IncrementalAlterConfigsRequest message) {
-        answer(request.access(), message, request::respond);
+        answer(request.access(), request::requireAwaited, message, request::respond);
     }
 
-    /** Answers once, on the store's loop; the results are in the order of the request. */
+    /**
+     * Answers once, on the store's loop; the results are in the order of the request.
+     *
+     * @param requireAwaited throws an {@link ApiException} once the client has given up
+     */
     void answer(
-            Access access, IncrementalAlterConfigsRequest message, Consumer<IncrementalAlterConfigsResponse> respond) {
+            Access access,
+            Runnable requireAwaited,
+            IncrementalAlterConfigsRequest message,
+            Consumer<IncrementalAlterConfigsResponse> respond) {
         Set<ConfigResource> duplicates = Duplicates.in(message.resources().stream()
                 .map(IncrementalAlterConfigsHandler::resource)
                 .toList());
@@ -63,7 +70,10 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
                     } else {
                         changes.change(
                                 resource(requested),
-                                (validator, before) -> edit(requested, validator, before),
+                                (validator, before) -> {
+                                    requireAwaited.run();
+                                    return edit(requested, validator, before);
+                                },
                                 message.validateOnly(),
                                 refusal -> done.accept(response(requested, refusal)));
                     }

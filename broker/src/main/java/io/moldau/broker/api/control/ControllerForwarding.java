@@ -36,24 +36,27 @@ public final class ControllerForwarding<Q extends ApiMessage> extends GuardedHan
             guarded.handle(request, message);
             return;
         }
-        forwarder.forward(message, request.header().apiVersion(), TIMEOUT_MS, new Forwarder.Listener() {
-            @Override
-            public void onAnswer(ApiMessage response) {
-                request.respond(response);
-            }
+        Runnable cancel =
+                forwarder.forward(message, request.header().apiVersion(), TIMEOUT_MS, new Forwarder.Listener() {
+                    @Override
+                    public void onAnswer(ApiMessage response) {
+                        request.respond(response);
+                    }
 
-            @Override
-            public void onUnsent() {
-                resume(request, message);
-            }
+                    @Override
+                    public void onUnsent() {
+                        resume(request, message);
+                    }
 
-            @Override
-            public void onLost() {
-                // The client sees the same as if it had sent the request to the controller itself, and knows whether a
-                // retry is safe.
-                request.disconnect("the connection to the controller ended before the response");
-            }
-        });
+                    @Override
+                    public void onLost() {
+                        // The client sees the same as if it had sent the request to the controller itself, and knows
+                        // whether a
+                        // retry is safe.
+                        request.disconnect("the connection to the controller ended before the response");
+                    }
+                });
+        request.onAbandoned(cancel);
         request.parked();
     }
 }

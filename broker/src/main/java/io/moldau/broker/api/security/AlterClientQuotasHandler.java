@@ -68,13 +68,13 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         }
         EntryData entry = message.entries().get(results.size());
         request.on(changes.loop())
-                .execute(() -> alter(entry, message.validateOnly(), error -> {
+                .execute(() -> alter(request, entry, message.validateOnly(), error -> {
                     results.add(result(entry, error));
                     alterNext(request, message, results);
                 }));
     }
 
-    private void alter(EntryData entry, boolean validateOnly, Consumer<Optional<ApiException>> done) {
+    private void alter(Request request, EntryData entry, boolean validateOnly, Consumer<Optional<ApiException>> done) {
         QuotaEntity entity;
         try {
             entity = entity(entry.entity());
@@ -88,7 +88,13 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         if (validateOnly) {
             done.accept(Optional.empty());
         } else {
-            changes.write(StoredQuotas.configEntity(entity), before -> apply(entity, entry.ops(), before), done);
+            changes.write(
+                    StoredQuotas.configEntity(entity),
+                    before -> {
+                        request.requireAwaited();
+                        return apply(entity, entry.ops(), before);
+                    },
+                    done);
         }
     }
 

@@ -32,6 +32,7 @@ public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterU
     public void handle(Request request, AlterUserScramCredentialsRequest message) {
         users.alter(
                 message,
+                request::isAwaited,
                 results -> request.respond(AlterUserScramCredentialsResponse.builder()
                         .results(results)
                         .build()));

@@ -63,7 +63,11 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequest> {
         request.on(storeLoop)
                 .run(() -> feed.update(
                         valid.keySet(),
-                        (pattern, entries) -> entries.addAll(valid.getOrDefault(pattern, List.of())),
+                        (pattern, entries) -> {
+                            if (request.isAwaited()) {
+                                entries.addAll(valid.getOrDefault(pattern, List.of()));
+                            }
+                        },
                         errors -> request.respond(response(requested, errors))));
         request.parked();
     }

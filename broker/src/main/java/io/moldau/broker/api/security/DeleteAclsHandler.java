@@ -83,8 +83,11 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequest> {
         request.on(storeLoop)
                 .run(() -> feed.update(
                         deletions.keySet(),
-                        (pattern, entries) ->
-                                Objects.requireNonNull(deletions.get(pattern)).edit(pattern, entries),
+                        (pattern, entries) -> {
+                            if (request.isAwaited()) {
+                                Objects.requireNonNull(deletions.get(pattern)).edit(pattern, entries);
+                            }
+                        },
                         errors -> request.respond(response(filters.size(), deletions, errors))));
         request.parked();
     }

@@ -92,6 +92,7 @@ class ConfigHandlersTest {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                () -> {},
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsResource.builder()
                                 .resourceType(type)
@@ -212,6 +213,7 @@ class ConfigHandlersTest {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
         IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                () -> {},
                 IncrementalAlterConfigsRequest.builder().resources(resources).build(),
                 respond));
         assertThat(response.responses()).hasSize(20_000);
@@ -224,6 +226,7 @@ class ConfigHandlersTest {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                () -> {},
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()
                                 .resourceType(TOPIC)
@@ -404,6 +407,7 @@ class ConfigHandlersTest {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
         AlterConfigsResponse response = broker.answer(respond -> handler.answer(
                 Access.UNRESTRICTED,
+                () -> {},
                 AlterConfigsRequest.builder()
                         .resources(List.of(AlterConfigsRequest.AlterConfigsResource.builder()
                                 .resourceType(type)
