@@ -25,6 +25,8 @@ final class BrokerRequests {
                     READ_REPLICA,
                     ALLOCATE_PRODUCER_IDS,
                     DESCRIBE_LOG_ENDS,
+                    FETCH_RELATIONS,
+                    FETCH_CHANGES,
                     QUORUM_SEND,
                     PLAN_SCAN,
                     SCAN_STEP,
