@@ -1,14 +1,13 @@
 package io.moldau.cli;
 
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,7 +73,10 @@ public final class ConfigProviders {
                 String found = provider == null ? null : provider.find(path, variable.group(3));
                 return Matcher.quoteReplacement(found == null ? variable.group() : found);
             } catch (IOException e) {
-                throw new Failure(name + "=" + variable.group() + ": cannot read " + path, e);
+                throw new Failure(
+                        name + "=" + variable.group() + ": cannot read " + path
+                                + (e instanceof FileSystemException ? "" : ": " + e.getMessage()),
+                        e);
             }
         });
     }
@@ -123,11 +125,7 @@ public final class ConfigProviders {
     }
 
     private static @Nullable String findInFile(String path, String key) throws IOException {
-        Properties found = new Properties();
-        try (Reader reader = Files.newBufferedReader(Path.of(path))) {
-            found.load(reader);
-        }
-        return found.getProperty(key);
+        return PropertiesFile.read(Path.of(path), StandardCharsets.UTF_8).getProperty(key);
     }
 
     /** The key is a file name; one that leads out of the directory is refused. */

@@ -2,7 +2,7 @@ package io.moldau.cli;
 
 import io.moldau.config.Spelling;
 import java.io.IOException;
-import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,10 +54,10 @@ public final class Profiles {
      * @throws Failure if it cannot be read
      */
     public static Map<String, String> read(Path file) {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
+        Properties properties;
+        try {
+            properties = PropertiesFile.read(file, StandardCharsets.UTF_8);
+        } catch (IOException e) {
             throw new Failure("cannot read the client properties in " + file + ": " + e, e);
         }
         return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, properties::getProperty));

@@ -2,6 +2,7 @@ package io.moldau.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,9 @@ final class ConfigValidation {
     private static final Set<String> LIBRDKAFKA_KEYS = Set.of("ssl.ca.location", "sasl.username", "sasl.password");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
+
+    private static final Pattern UNUSUAL = Pattern.compile("[^ -~]");
+    private static final String LISTENER = "listener.name.";
 
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -64,6 +68,11 @@ final class ConfigValidation {
                 unknown(table, name);
                 return;
             }
+            String lower = name.toLowerCase(Locale.ROOT);
+            if (name.startsWith(LISTENER) && !lower.equals(name) && !values.containsKey(lower)) {
+                problem(name + " would have no effect: listeners and mechanisms in a key are in lower case; write "
+                        + lower);
+            }
             check(key, value);
             Optional<String> refusal = key.refusal(value);
             if (refusal.isPresent()) {
@@ -92,11 +101,43 @@ final class ConfigValidation {
             warning(name + " has no effect: the authorizer uses the broker's connection to ZooKeeper");
         } else if (table == KeyTable.broker() || !LIBRDKAFKA_KEYS.contains(name)) {
             // Producers and consumers often share a file.
-            Optional<String> meant = KeyTable.isKnown(name) ? Optional.empty() : table.nearest(name);
+            Optional<String> meant = KeyTable.isKnown(name) ? Optional.empty() : meant(table, name);
             meant.ifPresentOrElse(
-                    near -> problem(name + " is not a known key; did you mean " + near + "?"),
+                    near -> problem(visible(name) + " is not a known key; did you mean " + near + "?"),
                     () -> warning(name + " is not a known key"));
         }
+    }
+
+    /**
+     * The key that a name stands for despite typos, capitals, the spelling of an environment variable, or characters that
+     * came with it from a web page.
+     */
+    private static Optional<String> meant(KeyTable table, String name) {
+        String plain = name.replaceAll("[^\\w.-]", "")
+                .replaceFirst("^KAFKA_(CFG_)?(?=.*_)", "")
+                .toLowerCase(Locale.ROOT);
+        if (table.find(plain) != null) {
+            return Optional.of(plain);
+        }
+        if (table == KeyTable.broker() && plain.startsWith(LISTENER)) {
+            for (int dot = plain.indexOf('.', LISTENER.length()); dot > 0; dot = plain.indexOf('.', dot + 1)) {
+                Optional<String> near = table.nearest(plain.substring(dot + 1));
+                if (near.isPresent()) {
+                    return Optional.of(plain.substring(0, dot + 1) + near.get());
+                }
+            }
+        }
+        String dotted = plain.replaceAll("[_-]", ".");
+        return table.nearest(name)
+                .or(() -> table.find(dotted) != null ? Optional.of(dotted) : Optional.empty())
+                .or(() -> KeyTable.isKnown(dotted) ? Optional.empty() : table.nearest(dotted));
+    }
+
+    /** The name with escapes for what a terminal would not show. */
+    private static String visible(String name) {
+        return UNUSUAL.matcher(name)
+                .replaceAll(
+                        found -> String.format("\\\\u%04x", (int) found.group().charAt(0)));
     }
 
     private static String brokerWide(String topicKey) {

@@ -4,10 +4,11 @@ import io.moldau.cli.ConfigProviders;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
 import io.moldau.cli.LogSetup;
+import io.moldau.cli.PropertiesFile;
 import io.moldau.config.BrokerConfig;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,13 +56,15 @@ public final class BrokerStart implements Callable<Integer> {
     }
 
     /** Reads the file as Kafka does: in ISO-8859-1, where every byte is a character. */
-    private static Properties read(Path file) throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            properties.load(in);
+    private static Properties read(Path file) {
+        try {
+            return PropertiesFile.read(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
             throw new Failure("there is no file " + file + "; config/server.properties is an example", e);
+        } catch (AccessDeniedException e) {
+            throw new Failure("cannot read " + file + ": permission denied", e);
+        } catch (IOException e) {
+            throw new Failure("cannot read " + file + ": " + e.getMessage(), e);
         }
-        return properties;
     }
 }
