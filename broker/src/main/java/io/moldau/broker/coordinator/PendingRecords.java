@@ -60,6 +60,11 @@ public final class PendingRecords<K, V> {
         return byKey.containsKey(key);
     }
 
+    /** The records of all open transactions, in log order; a copy. */
+    public List<V> values() {
+        return inOrder().stream().map(Pending::value).toList();
+    }
+
     /** Ends a committed transaction and returns those of its records that take effect, by key. */
     public Map<K, V> commit(long producerId) {
         Map<K, V> committed = new HashMap<>();

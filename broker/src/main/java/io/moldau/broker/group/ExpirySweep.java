@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,7 @@ final class ExpirySweep {
     private final OffsetExpiry expiry;
     private Loop.@Nullable Timer timer;
     private boolean stopped;
+    private Map<String, Long> deletedTopics = Map.of();
 
     ExpirySweep(ShardContext context, Groups groups, OffsetExpiry expiry) {
         this.context = context;
@@ -46,6 +49,7 @@ final class ExpirySweep {
                 empty.store();
             }
         });
+        deleteOffsets(deletedTopics);
         long nowMs = context.clock().wallMs();
         walk(
                 context.stored().groupIds().iterator(),
@@ -54,13 +58,36 @@ final class ExpirySweep {
                 this::start);
     }
 
-    /** Deletes all offsets of deleted topics. */
+    /** Deletes all offsets of topics that have just been deleted. */
     void deleteOffsetsOf(Collection<String> topics) {
+        deleteOffsets(topics.stream().distinct().collect(Collectors.toMap(topic -> topic, topic -> Long.MAX_VALUE)));
+    }
+
+    /** Deletes the offsets that were committed before the deletion of their topic, now and with each sweep. */
+    void onDeletedTopics(Map<String, Long> deletedAtMs) {
+        deletedTopics = deletedAtMs;
+        deleteOffsets(deletedAtMs);
+    }
+
+    private void deleteOffsets(Map<String, Long> deletedAtMs) {
+        if (stopped || deletedAtMs.isEmpty()) {
+            return;
+        }
+        // At once, because a transaction that commits during the walk may add offsets to a group that it has passed.
+        delete(expiry.pendingOfTopics(deletedAtMs), GroupMetric.OFFSETS_DELETED);
         walk(
                 context.stored().groupIds().iterator(),
                 GroupMetric.OFFSETS_DELETED,
-                id -> expiry.ofTopics(id, topics),
+                id -> expiry.ofTopics(id, deletedAtMs),
                 () -> {});
+    }
+
+    private void delete(List<GroupRecord> records, GroupMetric metric) {
+        if (!records.isEmpty()) {
+            LOG.info("{}: deletes {} offsets and groups", context.partition(), records.size());
+            context.metrics().add(metric, Tombstones.countOffsets(records));
+            Tombstones.append(context.journal(), records, this::onDeleted);
+        }
     }
 
     private void walk(
@@ -72,11 +99,7 @@ final class ExpirySweep {
         for (int i = 0; i < GROUPS_PER_TASK && ids.hasNext(); i++) {
             records.addAll(tombstones.apply(ids.next()));
         }
-        if (!records.isEmpty()) {
-            LOG.info("{}: deletes {} offsets and groups", context.partition(), records.size());
-            context.metrics().add(metric, Tombstones.countOffsets(records));
-            Tombstones.append(context.journal(), records, this::onDeleted);
-        }
+        delete(records, metric);
         if (ids.hasNext()) {
             context.loop().execute(() -> walk(ids, metric, tombstones, done));
         } else {

@@ -11,10 +11,11 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The group coordinators, whose logs are the partitions of {@code __consumer_offsets}. Immutable; any thread. */
+/** The group coordinators, whose logs are the partitions of {@code __consumer_offsets}. Any thread. */
 public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, StoredGroups, GroupShard> {
 
     public static final String TOPIC = "__consumer_offsets";
@@ -24,6 +25,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     private final Clock clock;
     private final Supplier<? extends RandomGenerator> randoms;
     private final Counters<GroupMetric> metrics = new Counters<>(GroupMetric.class);
+    private volatile Map<String, Long> deletedAtMs = Map.of();
 
     /**
      * Creates the kind.
@@ -34,6 +36,11 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
         this.config = config;
         this.clock = clock;
         this.randoms = randoms;
+    }
+
+    /** Notes what each coordinator that begins from now on gets for {@link GroupShard#onDeletedTopics}. */
+    public void onDeletedTopics(Map<String, Long> deletedAtMs) {
+        this.deletedAtMs = deletedAtMs;
     }
 
     /** The metrics of all groups. */
@@ -62,6 +69,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
         GroupShard shard = new GroupShard(
                 new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics));
         shard.begin();
+        shard.onDeletedTopics(deletedAtMs);
         return shard;
     }
 }

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +44,13 @@ final class GroupDeletions {
             return;
         }
         Group group = groups.find(id);
-        if (group == null && !context.stored().contains(id)) {
+        Set<GroupRecord> pending = pendingTombstones(id);
+        if (group == null && !context.stored().contains(id) && pending.isEmpty()) {
             reply.accept(ErrorCode.GROUP_ID_NOT_FOUND);
             return;
         }
         LOG.info("{}: deletes group {}", context.partition(), LogSafe.safe(id));
-        delete(tombstones(id), error -> reply.accept(GroupErrors.ofStoring(error)));
+        delete(tombstones(id, pending), error -> reply.accept(GroupErrors.ofStoring(error)));
         if (group != null && !context.stored().contains(id)) {
             // A pending member is not a member yet; it will join a new group.
             groups.delete(group);
@@ -60,9 +62,17 @@ final class GroupDeletions {
         Tombstones.append(context.journal(), records, onReplicated);
     }
 
+    /** The tombstones of the offsets that wait in transactions, whose commit would bring deleted offsets back. */
+    private Set<GroupRecord> pendingTombstones(String id) {
+        return context.stored().pendingOffsets().stream()
+                .filter(pending -> pending.group().equals(id))
+                .map(pending -> new OffsetTombstone(id, pending.topic(), pending.partition()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
     /** The tombstones of a group's offsets and then of the group, which exists as long as it has offsets. */
-    private List<GroupRecord> tombstones(String id) {
-        List<GroupRecord> records = new ArrayList<>();
+    private List<GroupRecord> tombstones(String id, Set<GroupRecord> pending) {
+        Set<GroupRecord> records = new LinkedHashSet<>(pending);
         context.stored()
                 .offsets(id)
                 .topics()
@@ -71,13 +81,15 @@ final class GroupDeletions {
         if (context.stored().group(id) != null) {
             records.add(new GroupTombstone(id));
         }
-        return records;
+        return List.copyOf(records);
     }
 
     /** Deletes offsets of topics that no member consumes; a group without members is deleted with its last offset. */
     void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
         String id = request.groupId();
-        if (groups.find(id) == null && !context.stored().contains(id)) {
+        if (groups.find(id) == null
+                && !context.stored().contains(id)
+                && pendingTombstones(id).isEmpty()) {
             reply.accept(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
             return;
         }
@@ -91,7 +103,8 @@ final class GroupDeletions {
         OffsetTable table = context.stored().offsets(id);
         for (OffsetDeleteRequestTopic topic : request.topics()) {
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
-                boolean exists = table.get(topic.name(), partition.partitionIndex()) != null;
+                boolean exists = table.get(topic.name(), partition.partitionIndex()) != null
+                        || context.stored().isUnstable(id, topic.name(), partition.partitionIndex());
                 if (exists && !isConsumed(topic.name(), subscribed)) {
                     records.add(new OffsetTombstone(id, topic.name(), partition.partitionIndex()));
                 }

@@ -24,6 +24,7 @@ import io.moldau.protocol.message.SyncGroupResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -227,6 +228,16 @@ public final class GroupShard implements ActiveCoordinator {
     public void topicsDeleted(Collection<String> topics) {
         context.loop().assertOnLoop();
         sweep.deleteOffsetsOf(topics);
+    }
+
+    /**
+     * Deletes the offsets of topics whose deletion this coordinator may have missed, and spares those of their successors.
+     *
+     * @param deletedAtMs the wall time of each topic's last deletion
+     */
+    public void onDeletedTopics(Map<String, Long> deletedAtMs) {
+        context.loop().assertOnLoop();
+        sweep.onDeletedTopics(deletedAtMs);
     }
 
     @Override

@@ -7,8 +7,8 @@ import io.moldau.broker.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.group.record.OffsetTable;
 import io.moldau.broker.group.record.StoredGroup;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +47,36 @@ final class OffsetExpiry {
         return withGroup(id, expired(id, Set.of(), retainedSince(stored), nowMs));
     }
 
-    /** The tombstones for all offsets of a group in these topics. */
-    List<GroupRecord> ofTopics(String id, Collection<String> topics) {
+    /**
+     * The tombstones for the committed offsets of a group in deleted topics.
+     *
+     * @param deletedAtMs by topic, the wall time up to which its offsets belong to the deleted topic
+     */
+    List<GroupRecord> ofTopics(String id, Map<String, Long> deletedAtMs) {
         List<GroupRecord> records = new ArrayList<>(0);
-        OffsetTable table = context.stored().offsets(id);
-        for (String topic : topics) {
-            table.topic(topic).keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition)));
-        }
+        context.stored().offsets(id).topics().forEach((topic, offsets) -> {
+            if (deletedAtMs.containsKey(topic)) {
+                offsets.forEach((partition, offset) -> {
+                    if (isOfDeleted(topic, offset, deletedAtMs)) {
+                        records.add(new OffsetTombstone(id, topic, partition));
+                    }
+                });
+            }
+        });
         return records.isEmpty() ? records : withGroup(id, records);
+    }
+
+    /** Like {@link #ofTopics}, for the offsets of all groups that wait in transactions. */
+    List<GroupRecord> pendingOfTopics(Map<String, Long> deletedAtMs) {
+        return context.stored().pendingOffsets().stream()
+                .filter(pending -> isOfDeleted(pending.topic(), pending.offset(), deletedAtMs))
+                .<GroupRecord>map(pending -> new OffsetTombstone(pending.group(), pending.topic(), pending.partition()))
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isOfDeleted(String topic, CommittedOffset offset, Map<String, Long> deletedAtMs) {
+        return offset.commitTimestampMs() <= deletedAtMs.getOrDefault(topic, Long.MIN_VALUE);
     }
 
     /** Appends the group's own tombstone to {@code offsets} if the group has no members and no other offsets. */
@@ -65,10 +87,18 @@ final class OffsetExpiry {
         if (stored != null
                 && stored.isEmpty()
                 && !isPending
-                && offsets.size() == context.stored().offsets(id).size()) {
+                && countCommitted(id, offsets) == context.stored().offsets(id).size()) {
             offsets.add(new GroupTombstone(id));
         }
         return offsets;
+    }
+
+    private long countCommitted(String id, List<GroupRecord> tombstones) {
+        OffsetTable table = context.stored().offsets(id);
+        return tombstones.stream()
+                .filter(record -> record instanceof OffsetTombstone offset
+                        && table.get(offset.topic(), offset.partition()) != null)
+                .count();
     }
 
     /** The start of the retention time in a group without members: when its last member left, or else the commit. */

@@ -143,11 +143,42 @@ public final class MetadataCache {
             if (!deleted.isEmpty()) {
                 deletionListeners.forEach(listener -> listener.accept(deleted));
             }
-            listeners.forEach(listener -> listener.accept(next));
-            waiters.onImage(next);
-            updateListeners.forEach(listener -> listener.accept(request, next));
+            publish(request, next);
         }
         return UpdateMetadataResponse.builder().errorCode(error.code()).build();
+    }
+
+    /**
+     * Removes topics whose deletion this broker has missed; a successor of the same name stays. The listeners to
+     * deletions hear nothing, because no controller has ordered these.
+     */
+    void forget(List<TopicMetadata> topics) {
+        loop.assertOnLoop();
+        List<UpdateMetadataTopicState> removed = new ArrayList<>();
+        MetadataImage next = image;
+        for (TopicMetadata topic : topics) {
+            TopicMetadata known = next.topic(topic.name());
+            if (known != null && known.id().equals(topic.id())) {
+                next = next.without(known);
+                removed.add(new UpdateMetadataTopicState(topic.name(), topic.id(), List.of()));
+            }
+        }
+        if (!removed.isEmpty()) {
+            image = next;
+            publish(
+                    UpdateMetadataRequest.builder()
+                            .controllerId(next.controllerId())
+                            .controllerEpoch(controllerEpoch)
+                            .topicStates(removed)
+                            .build(),
+                    next);
+        }
+    }
+
+    private void publish(UpdateMetadataRequest request, MetadataImage next) {
+        listeners.forEach(listener -> listener.accept(next));
+        waiters.onImage(next);
+        updateListeners.forEach(listener -> listener.accept(request, next));
     }
 
     private MetadataImage complete(MetadataImage next, UpdateMetadataRequest request) {

@@ -73,6 +73,12 @@ public record MetadataImage(
         return new MetadataImage(controllerId, brokers, topics, topicNames, true);
     }
 
+    /** This image without a topic. */
+    MetadataImage without(TopicMetadata topic) {
+        return new MetadataImage(
+                controllerId, brokers, topics.minus(topic.name()), topicNames.minus(topic.id()), isComplete);
+    }
+
     /** The error for a topic that is not in this image. */
     public ErrorCode unknownTopicError() {
         return isComplete ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
             pending.supersede(new OffsetKey(committed.group(), committed.topic(), committed.partition()));
             put(committed);
         } else if (record instanceof OffsetTombstone tombstone) {
+            pending.supersede(new OffsetKey(tombstone.group(), tombstone.topic(), tombstone.partition()));
             delete(tombstone);
         } else if (record instanceof GroupStored stored) {
             groups.put(stored.group(), stored.stored());
@@ -85,6 +87,11 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     /** Whether an open transaction may change the group's offset of a partition (KIP-447). */
     public boolean isUnstable(String group, String topic, int partition) {
         return pending.isPending(new OffsetKey(group, topic, partition));
+    }
+
+    /** The offsets that wait in open transactions, of all groups; a copy. A tombstone deletes them as well. */
+    public List<OffsetCommitted> pendingOffsets() {
+        return pending.values();
     }
 
     /** Compaction may leave a tombstone without the record that it deletes. */
