@@ -159,9 +159,24 @@ final class QuorumGraph {
         return store;
     }
 
-    /** Whether the cluster goes on without this broker; false while it may use ZooKeeper. Any thread. */
+    /** Whether the cluster may go on without this broker; false while it may use ZooKeeper. Any thread. */
     boolean isCutOff() {
         return quorum.isCutOff() && !(store instanceof MigratingStore);
+    }
+
+    /** Lets the broker's server look like that of a dead broker while it {@link #isCutOff}. */
+    RequestHandler guard(RequestHandler dispatcher) {
+        return new QuorumOnly(dispatcher, this::isCutOff, "the cluster may go on without this broker");
+    }
+
+    /** Ends the requests that are parked when the broker is cut off: their clients would wait for their timeouts. */
+    void disconnectWhenCutOff(SocketServer server) {
+        ports.controllerLoop()
+                .run(() -> quorum.listenToCutOff(() -> {
+                    if (isCutOff()) {
+                        server.disconnectAll();
+                    }
+                }));
     }
 
     /** Why the quorum does not answer this broker, and what helps. On the controller loop. */

@@ -12,7 +12,8 @@ enum QuorumCheck implements Check {
                         Severity.BROKEN,
                         "the quorum has no leader",
                         "no partition gets a new leader or another ISR, and the other findings may be out of date",
-                        "start more than half of the voters, and check that they reach each other's inter-broker listeners");
+                        "start more than half of the voters, and check that they reach each other's inter-broker listeners;"
+                                + " if half of them have lost their quorum.log, only this helps: moldau recover");
             }
         }
     },
@@ -33,7 +34,8 @@ enum QuorumCheck implements Check {
 
         private String remedy(QuorumDescription quorum, int id) {
             return quorum.observers().stream().anyMatch(observer -> observer.id() == id)
-                    ? "the broker has returned without its quorum.log; make it a voter again: moldau quorum add " + id
+                    ? "the broker has returned without its quorum.log, or with an older copy; make it a voter again: moldau quorum add "
+                            + id
                     : "start broker " + id + "; if it is gone for good: moldau quorum remove " + id
                             + ", and add another";
         }

@@ -151,6 +151,11 @@ public final class SocketServer {
         bound.clear();
     }
 
+    /** Closes the open connections without waiting for their requests; the listeners stay. Any thread may call. */
+    public void disconnectAll() {
+        connections.values().forEach(connection -> connection.loop().execute(() -> connection.shutDown(0)));
+    }
+
     /** Applies other limits to new connections; open ones stay. Any thread may call. */
     public void limitTo(NetworkConfig changed) {
         limits.configure(changed);

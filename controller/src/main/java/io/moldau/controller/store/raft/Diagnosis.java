@@ -11,18 +11,22 @@ final class Diagnosis {
     private static final String OTHER_QUORUM = "quorum-of-other-voters";
     private static final String VOTE_LOST = "quorum-vote-lost";
     private static final String RECOVERY_INCOMPLETE = "quorum-recovery-incomplete";
-    private static final List<String> NAMES = List.of(MAJORITY_LOST, OTHER_QUORUM, VOTE_LOST, RECOVERY_INCOMPLETE);
+    private static final String CUT_OFF = "quorum-cut-off";
+    private static final List<String> NAMES =
+            List.of(MAJORITY_LOST, CUT_OFF, OTHER_QUORUM, VOTE_LOST, RECOVERY_INCOMPLETE);
 
     private final QuorumContext context;
     private final Peers peers;
     private final Strangers strangers;
     private final LocalMember local;
+    private final Isolation isolation;
 
-    Diagnosis(QuorumContext context, Peers peers, Strangers strangers, LocalMember local) {
+    Diagnosis(QuorumContext context, Peers peers, Strangers strangers, LocalMember local, Isolation isolation) {
         this.context = context;
         this.peers = peers;
         this.strangers = strangers;
         this.local = local;
+        this.isolation = isolation;
     }
 
     /** Raises the gravest alarm that applies, and clears the others. */
@@ -79,6 +83,13 @@ final class Diagnosis {
                     "Stop all brokers, and run `moldau recover` on a voter that still has its quorum.log."));
         } else if (!strangers.rejecting().isEmpty() && !hearsAnotherConfiguredVoter() && !local.awaitsOthers()) {
             return Optional.of(otherQuorum());
+        } else if (isolation.isSuspected() && peers.leaderIsOutOfReach()) {
+            return Optional.of(
+                    new Alarm(
+                            CUT_OFF,
+                            Alarm.Level.UNREADY,
+                            "other brokers hear the leader of the quorum and this one does not, so it closes the connections of its clients",
+                            "Repair the network between the inter-broker listeners of the two; `moldau quorum status` on another broker names the leader."));
         } else if (voters.replaced().contains(context.brokerId())) {
             return Optional.of(new Alarm(
                     VOTE_LOST,

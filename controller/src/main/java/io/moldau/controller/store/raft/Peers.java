@@ -21,9 +21,6 @@ final class Peers {
     /** When each address last refused a connection, unless a message has come from it since. */
     private final Map<HostPort, Long> refused = new HashMap<>();
 
-    /** Since when others hear a leader and this broker none; {@link Long#MAX_VALUE} otherwise. */
-    private long leaderUnheardSinceMs = Long.MAX_VALUE;
-
     Peers(QuorumContext context) {
         this.context = context;
     }
@@ -78,15 +75,9 @@ final class Peers {
         return find(member).map(Peer::member).orElse(member);
     }
 
-    /**
-     * Whether others have heard a leader for a whole session while this broker has not. To be called at each tick.
-     */
-    boolean checkCutOff() {
-        long nowMs = context.clock().monotonicMs();
-        boolean unheard =
-                leader().isEmpty() && all().anyMatch(peer -> peer.announced().term() > 0);
-        leaderUnheardSinceMs = unheard ? Math.min(leaderUnheardSinceMs, nowMs) : Long.MAX_VALUE;
-        return unheard && nowMs - leaderUnheardSinceMs > context.sessionTimeoutMs();
+    /** Whether others hear a leader, and this broker none. */
+    boolean leaderIsOutOfReach() {
+        return leader().isEmpty() && all().anyMatch(peer -> peer.announced().term() > 0);
     }
 
     Optional<Peer> leader() {

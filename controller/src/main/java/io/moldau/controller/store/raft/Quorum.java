@@ -39,6 +39,7 @@ public final class Quorum {
     private final VoterChanges admin;
     private final Diagnosis diagnosis;
     private final Refounding refounding;
+    private final Isolation isolation;
     private @Nullable KnownLeader leader;
     /** Set while this broker leads. */
     private @Nullable QuorumLeader leading;
@@ -48,6 +49,7 @@ public final class Quorum {
 
     private volatile QuorumView view = QuorumView.NONE;
     private volatile boolean cutOff;
+    private Runnable onCutOff = () -> {};
 
     /** @param engines starts an engine, whenever this broker begins to hold the log */
     public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
@@ -60,7 +62,8 @@ public final class Quorum {
         this.local = new LocalMember(context, engines, state, events);
         this.store = new RaftMetadataStore(context, state, this::sendToLeader);
         this.observer = new Observer(state, this::sendToLeader);
-        this.diagnosis = new Diagnosis(context, peers, strangers, local);
+        this.isolation = new Isolation(context);
+        this.diagnosis = new Diagnosis(context, peers, strangers, local, isolation);
         this.admin = new VoterChanges(context, this::sendToLeader, diagnosis);
         this.refounding = new Refounding(context, peers, local, admin);
     }
@@ -85,9 +88,14 @@ public final class Quorum {
         return view;
     }
 
-    /** Whether the quorum has a leader that this broker has not heard for a whole session; any thread may ask. */
+    /** Whether clients are to ask other brokers, because the cluster may go on without this one; any thread may ask. */
     public boolean isCutOff() {
         return cutOff;
+    }
+
+    /** Runs a task on the store's loop whenever {@link #isCutOff} becomes true. */
+    public void listenToCutOff(Runnable task) {
+        onCutOff = task;
     }
 
     /** Why no leader answers this broker, and what helps. */
@@ -345,7 +353,7 @@ public final class Quorum {
         }
         peers.forgetSilent();
         refresh();
-        cutOff = peers.checkCutOff();
+        checkCutOff();
         marks.tick(local.membership().members());
         refounding.tick();
         diagnosis.tick();
@@ -356,6 +364,26 @@ public final class Quorum {
             observer.tick();
         }
         store.tick();
+    }
+
+    private void checkCutOff() {
+        boolean before = cutOff;
+        isolation.tick(evidence(), store.unansweredMs());
+        cutOff = isolation.sendsClientsAway();
+        if (cutOff && !before) {
+            onCutOff.run();
+        }
+    }
+
+    private Isolation.Evidence evidence() {
+        if (peers.leaderIsOutOfReach()) {
+            return Isolation.Evidence.PROOF;
+        }
+        // A leader that calls and does not answer cannot hear this broker, or the disk of one of the two hangs.
+        boolean mayGoOn = leader == null
+                ? Attendance.of(local.membership().members().voters(), peers).maySilentOnesLead()
+                : leading == null;
+        return mayGoOn ? Isolation.Evidence.DOUBT : Isolation.Evidence.NONE;
     }
 
     private void onApplied() {

@@ -35,6 +35,7 @@ final class RaftMetadataStore implements MetadataStore {
 
     private @Nullable SessionRequests requests;
     private volatile long sessionId;
+    private long unansweredMs;
     private boolean suspended;
     private boolean advancing;
     private boolean closed;
@@ -186,8 +187,15 @@ final class RaftMetadataStore implements MetadataStore {
         listener.accept(new SessionEvent.Lost());
     }
 
+    /** Since a leader has last confirmed a session of this broker. */
+    long unansweredMs() {
+        return unansweredMs;
+    }
+
     void tick() {
         SessionRequests current = requests;
+        boolean waits = current == null ? opening != null : current.silentTicks() > 0;
+        unansweredMs = waits ? unansweredMs + context.tickMs() : 0;
         if (current == null) {
             resend();
             return;

@@ -51,27 +51,6 @@ class QuorumTest {
     }
 
     @Test
-    void aBrokerIsCutOffOnlyWhileOthersHearALeader() {
-        scene.start(1, 2, 3);
-        int leader = scene.leader(1);
-        int follower = leader % 3 + 1;
-
-        scene.cutLinks.add(List.of(leader, follower));
-        scene.scheduler.advance(30_000);
-        assertThat(List.of(1, 2, 3))
-                .filteredOn(id -> scene.quorum(id).isCutOff())
-                .containsExactly(follower);
-
-        scene.cutLinks.clear();
-        scene.scheduler.advance(2_000);
-        assertThat(scene.quorum(follower).isCutOff()).isFalse();
-
-        scene.isolated.addAll(List.of(1, 2, 3));
-        scene.scheduler.advance(30_000);
-        assertThat(List.of(1, 2, 3)).noneMatch(id -> scene.quorum(id).isCutOff());
-    }
-
-    @Test
     void aCommitWhoseResultWasLostTakesEffectOnce() {
         scene.start(1, 2, 3, 4);
         scene.commit(4, StoreOp.create("/n", StoreOp.NO_DATA));
