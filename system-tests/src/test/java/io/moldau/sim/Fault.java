@@ -144,6 +144,7 @@ interface Fault {
         public void begin(World world) {
             SimNode node = world.broker(broker);
             if (world.lostWrites().mayLose(broker)
+                    && !world.storeMistakes().isDisplaced()
                     && (node.disk(disk) != node.disk() || world.quorum().admitsLossOf(broker))) {
                 node.crash();
                 node.loseDisk(disk);

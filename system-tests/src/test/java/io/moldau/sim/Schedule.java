@@ -39,16 +39,27 @@ record Schedule(List<Entry> entries) {
      * topics.
      */
     static Schedule draw(RandomGenerator chance, int brokers, List<String> hosts, Variant variant) {
+        return drawFaults(chance, brokers, hosts, MAX_FAULTS).with(TopicChange.draw(chance, variant));
+    }
+
+    /** Draws from one to {@code maxFaults} faults of these hosts. */
+    static Schedule drawFaults(RandomGenerator chance, int brokers, List<String> hosts, int maxFaults) {
         List<Entry> entries = new ArrayList<>();
         long atMs = 0;
-        for (int left = 1 + chance.nextInt(MAX_FAULTS); left > 0; left--) {
+        for (int left = 1 + chance.nextInt(maxFaults); left > 0; left--) {
             atMs += upToOneOf(GAPS_MS, chance);
             int lengthMs = 1 + upToOneOf(LENGTHS_MS, chance);
             entries.add(new Entry(atMs, atMs + lengthMs, drawFault(chance, brokers, hosts)));
         }
-        entries.addAll(TopicChange.draw(chance, variant));
-        entries.sort(Comparator.comparingLong(Entry::beginMs));
         return new Schedule(entries);
+    }
+
+    /** This schedule and further faults, in the order of their beginnings. */
+    Schedule with(List<Entry> more) {
+        List<Entry> all = new ArrayList<>(entries);
+        all.addAll(more);
+        all.sort(Comparator.comparingLong(Entry::beginMs));
+        return new Schedule(all);
     }
 
     /** A number below one of these limits, each of which is equally likely: short times are as likely as long ones. */

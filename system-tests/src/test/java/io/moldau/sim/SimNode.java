@@ -86,6 +86,7 @@ public final class SimNode {
     private final List<String> refusals = new ArrayList<>();
     private List<SimDisk> listed;
     private int boots = 1;
+    private boolean held;
     private boolean retired;
     private boolean powered = true;
     private boolean diesWithMachine;
@@ -145,9 +146,19 @@ public final class SimNode {
     }
 
     /** Kills the broker, and starts none again by itself until {@link #ensureRunning}. */
+    public void hold() {
+        held = true;
+        kill();
+    }
+
+    /** The same for a machine that is gone for good. */
     public void retire() {
         retired = true;
-        kill();
+        hold();
+    }
+
+    boolean isRetired() {
+        return retired;
     }
 
     public int id() {
@@ -284,7 +295,7 @@ public final class SimNode {
     /** Restarts the broker after a second, as a service manager does. */
     private void startLater() {
         world.timeline().after(RESTART_NS, Traced.of(host() + " restarts", () -> {
-            if (powered && !retired && process == null) {
+            if (powered && !held && process == null) {
                 start();
             }
         }));
@@ -345,7 +356,7 @@ public final class SimNode {
 
     /** Boots the machine if it has no power, and starts the broker if it does not run. */
     public void ensureRunning() {
-        retired = false;
+        held = false;
         if (!powered) {
             powered = true;
             note("boots");

@@ -29,6 +29,11 @@ final class SimQuorum {
         return Map.of("quorum.voters", voters, "moldau.quorum.snapshot.entries", "30");
     }
 
+    /** Whether the brokers have formed a quorum, in the place of ZooKeeper. */
+    boolean exists() {
+        return voters > 0;
+    }
+
     Consensus newEngine(Consensus.Setup setup) {
         voters = setup.first().voters().size();
         return new MicroRaftConsensus(committed.watch(setup));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * schedule of faults. Then the faults end, every partition must accept writes again, and the writes and reads of the
  * clients are checked.
  */
-final class Simulation {
+final class Simulation implements Run {
 
     static final String TOPIC = "orders";
     static final int PARTITIONS = 2;
@@ -64,6 +64,7 @@ final class Simulation {
     private final Map<String, String> settings = new HashMap<>();
     private boolean stranded;
     private Schedule schedule;
+    private Class<?> test = SimulationTest.class;
 
     Simulation(long seed) {
         this(seed, Integer.MAX_VALUE);
@@ -89,6 +90,14 @@ final class Simulation {
         this.schedule = schedule;
     }
 
+    /** A run in which people make mistakes as well, with the first {@code maxFaults} faults. */
+    static Simulation withMistakes(long seed, int maxFaults) {
+        Simulation simulation = new Simulation(seed);
+        simulation.schedule = simulation.schedule.with(Mistake.draw(new SplittableRandom(seed).split())).first(maxFaults);
+        simulation.test = MistakeSimulationTest.class;
+        return simulation;
+    }
+
     private static Variant variant(long seed) {
         return Variant.draw(seed, new SplittableRandom(-seed));
     }
@@ -112,25 +121,18 @@ final class Simulation {
         return this;
     }
 
-    World world() {
+    @Override
+    public World world() {
         return world;
     }
 
-    /**
-     * Whether the run ended before the check of the clients, as every replica in the ISR of a partition had lost
-     * writes.
-     */
-    boolean isStranded() {
+    @Override
+    public boolean isStranded() {
         return stranded;
     }
 
-    /**
-     * Runs the simulation to its end.
-     *
-     * @throws FailedRunException if a rule is broken or a condition is not met in time, with the schedule and the last
-     *     events
-     */
-    void run() {
+    @Override
+    public void run() {
         try {
             begin();
             schedule.begin(world);
@@ -143,7 +145,7 @@ final class Simulation {
             }
         } catch (RuntimeException | AssertionError e) {
             throw new FailedRunException(
-                    SimulationTest.class, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
+                    test, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
         }
     }
 
@@ -151,6 +153,7 @@ final class Simulation {
         variant.brokers().forEach(settings::putIfAbsent);
         world.addBrokers(BROKERS, settings);
         world.invariants().expect(TOPIC, Retained.ALL);
+        world.records().keep(TOPIC);
         if (variant.isCleaned()) {
             world.invariants().expect(GroupCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);
             world.invariants().expect(TransactionCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);

@@ -32,84 +32,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
-    private static final long FROM = Long.getLong("sim.from", 1);
-    private static final int ONE_QUORUM_IN = Integer.getInteger("sim.quorum.every", 11);
-    private static final long MINUTES = Long.getLong("sim.minutes", 0);
-    private static final int MAX_FAULTS = Integer.getInteger("sim.faults", Integer.MAX_VALUE);
-
-    /** A machine may have more processors than the heap has room for clusters. */
-    private static final long HEAP_BYTES_PER_RUN = 32 << 20;
 
     @Test
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
-        Long seed = Long.getLong("sim.seed");
-        if (seed != null) {
-            simulation(seed).run();
-        } else {
-            runMany();
-        }
+        Seeds.run("SimulationTest", SEEDS, SimulationTest::simulation);
     }
 
     static Simulation simulation(long seed) {
-        Simulation simulation = new Simulation(seed, MAX_FAULTS);
-        return seed % ONE_QUORUM_IN == 0 ? simulation.onQuorum() : simulation;
-    }
-
-    private static void runMany() throws InterruptedException, ExecutionException {
-        Runtime jvm = Runtime.getRuntime();
-        int threads = (int) Math.min(jvm.availableProcessors(), jvm.maxMemory() / HEAP_BYTES_PER_RUN);
-        long startNs = System.nanoTime();
-        long endNs = startNs + TimeUnit.MINUTES.toNanos(MINUTES);
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
-        AtomicLong next = new AtomicLong(FROM);
-        AtomicLong events = new AtomicLong();
-        AtomicInteger stranded = new AtomicInteger();
-        Queue<FailedRunException> failed = new ConcurrentLinkedQueue<>();
-        List<Future<Integer>> results = new ArrayList<>();
-        for (int thread = 0; thread < threads; thread++) {
-            results.add(pool.submit(() -> {
-                int runs = 0;
-                for (long seed = next.getAndIncrement();
-                        MINUTES > 0 ? System.nanoTime() < endNs : seed < FROM + SEEDS;
-                        seed = next.getAndIncrement()) {
-                    Simulation simulation = simulation(seed);
-                    try {
-                        simulation.run();
-                    } catch (FailedRunException e) {
-                        failed.add(e);
-                        System.out.println("SimulationTest: " + e.summary());
-                    }
-                    stranded.addAndGet(simulation.isStranded() ? 1 : 0);
-                    events.addAndGet(simulation.world().timeline().steps());
-                    runs++;
-                }
-                return runs;
-            }));
-        }
-        pool.shutdown();
-        int runs = 0;
-        for (Future<Integer> result : results) {
-            runs += result.get();
-        }
-        double minutes = (System.nanoTime() - startNs) / 60e9;
-        System.out.printf(
-                "SimulationTest: %d seeds from %d on, %d events,  %.0f per minute, %d ms of CPU each;"
-                        + " %d runs ended early: the whole ISR of a partition had lost writes%n",
-                runs, FROM, events.get(), runs / minutes, cpuMs() / runs, stranded.get());
-        if (!failed.isEmpty()) {
-            throw failed.element();
-        }
-        assertThat(stranded.get())
-                .as("runs that ended before the check of the clients")
-                .isLessThanOrEqualTo(runs / 20);
-    }
-
-    private static long cpuMs() {
-        return ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .orElse(Duration.ZERO)
-                .toMillis();
+        Simulation simulation = new Simulation(seed, Seeds.MAX_FAULTS);
+        return Seeds.isOnQuorum(seed) ? simulation.onQuorum() : simulation;
     }
 
     @Test

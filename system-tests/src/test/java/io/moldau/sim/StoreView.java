@@ -85,7 +85,31 @@ final class StoreView {
         return replicas(id).stream().filter(replica -> replica != broker).count() < minIsr;
     }
 
-    private List<Integer> replicas(TopicPartition id) {
+    boolean isDeleting(String topic) {
+        return tree.czxid(StorePaths.deletion(topic)) >= 0;
+    }
+
+    boolean hasTopic(String topic) {
+        return tree.czxid(StorePaths.topic(topic)) >= 0;
+    }
+
+    boolean isRegistered(int broker) {
+        return tree.czxid(StorePaths.broker(broker)) >= 0;
+    }
+
+    /** The transaction that created a topic, which tells it from others of its name; -1 if there is none. */
+    long creationOf(String topic) {
+        return tree.czxid(StorePaths.topic(topic));
+    }
+
+    /** The stored leader of a partition; -1 if there is none. */
+    int leader(TopicPartition id) {
+        return tree.read(StorePaths.partitionState(id.topic(), id.partition()), null)
+                .map(node -> PartitionStateNode.decode(id, node).leader())
+                .orElse(LeaderAndIsr.NO_LEADER);
+    }
+
+    List<Integer> replicas(TopicPartition id) {
         return assignment(id).map(Assignment::replicas).orElse(List.of());
     }
 

@@ -1,5 +1,7 @@
 package io.moldau.sim.client;
 
+import io.moldau.protocol.message.ElectLeadersRequest;
+import io.moldau.protocol.message.ElectLeadersResponse;
 import io.moldau.config.ClientConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -58,10 +60,12 @@ public final class SimOperator {
     private static final byte TOPIC = 2;
     private static final byte SET = 0;
     private static final byte DELETE = 1;
+    private static final byte UNCLEAN = 1;
 
     /** The client does not repeat a request after these. */
     private static final Set<ErrorCode> FINAL = Set.of(
             ErrorCode.NONE,
+            ErrorCode.ELECTION_NOT_NEEDED,
             ErrorCode.TOPIC_ALREADY_EXISTS,
             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
             ErrorCode.OFFSET_OUT_OF_RANGE);
@@ -178,6 +182,18 @@ public final class SimOperator {
                 .build();
         add(() -> client.sendToController(
                 call(request, AlterPartitionReassignmentsResponse.class, SimOperator::errorOf)));
+    }
+
+    /** Lets a replica lead that may lack records, unless the partition has a leader by then. */
+    public void electUncleanly(TopicPartition partition) {
+        ElectLeadersRequest request = ElectLeadersRequest.builder()
+                .electionType(UNCLEAN)
+                .topicPartitions(List.of(new ElectLeadersRequest.TopicPartitions(partition.topic(), List.of(partition.partition()))))
+                .timeoutMs(TIMEOUT_MS)
+                .build();
+        add(() -> client.sendToController(call(request, ElectLeadersResponse.class, answer -> answer.errorCode() != ErrorCode.NONE.code()
+                ? answer.errorCode()
+                : answer.replicaElectionResults().get(0).partitionResult().get(0).errorCode())));
     }
 
     private static int errorOf(AlterPartitionReassignmentsResponse answer) {

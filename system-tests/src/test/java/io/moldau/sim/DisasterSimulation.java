@@ -1,0 +1,333 @@
+package io.moldau.sim;
+
+import java.util.Map;
+import java.util.Collections;
+import java.util.TreeMap;
+import io.moldau.sim.runtime.Traced;
+import java.util.stream.IntStream;
+import java.util.random.RandomGenerator;
+import io.moldau.protocol.api.TopicPartition;
+import java.util.ArrayList;
+import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.client.SimWriter;
+import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
+import java.util.SplittableRandom;
+import java.util.List;
+import io.moldau.sim.Disaster.Halt;
+import io.moldau.sim.Schedule.Entry;
+import io.moldau.sim.check.AcknowledgedRecords.Survivors;
+
+/**
+ * One run on one seed. A cluster with a topic that is to be kept for ever goes through ordinary faults and a user's
+ * changes; then its brokers halt, a {@link Disaster} strikes, and an operator brings the cluster back. No acknowledged
+ * record may leave the disks and, where the brokers can know it, the log that has the most of them must lead.
+ */
+final class DisasterSimulation implements Run {
+
+    private static final String TOPIC = Simulation.TOPIC;
+    private static final int MAX_FAULTS = 3;
+    private static final int MAX_CHANGES = 3;
+    private static final int GAP_MS = 2_000;
+    private static final int LIMIT_MS = 60_000;
+    private static final int STEP_MS = 250;
+
+    /** The operator lets the controller find a leader for so long, and brokers register. */
+    private static final int PATIENCE_MS = 15_000;
+
+    /** Longer than retention and the deletion of files take. */
+    private static final int AFTERMATH_MS = 2_500;
+
+    /** A topic that loses its settings loses its records within a second or two. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "auto.create.topics.enable", "false",
+            "log.retention.ms", "1000",
+            "log.retention.check.interval.ms", "500",
+            "log.segment.delete.delay.ms", "500");
+
+    private final long seed;
+    private final RandomGenerator chance;
+    private final World world;
+    private final Map<String, String> settings = new TreeMap<>(SETTINGS);
+    private final Map<String, String> topic = new TreeMap<>();
+    private int replicas;
+    private Schedule schedule;
+    private Halt halt;
+    private List<Disaster> disasters = new ArrayList<>();
+    private boolean stranded;
+
+    DisasterSimulation(long seed, boolean onQuorum, int maxFaults) {
+        this.seed = seed;
+        this.chance = new SplittableRandom(~seed);
+        this.world = new World(seed);
+        this.replicas = Math.min(Simulation.BROKERS, 1 + chance.nextInt(4));
+        topic.put("retention.ms", "-1");
+        topic.put("min.insync.replicas", replicas == 1 || chance.nextInt(4) == 0 ? "1" : "2");
+        settings.put("log.dirs", chance.nextBoolean() ? "/data" : "/data1,/data2");
+        for (int left = chance.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
+            disasters.add(Disaster.draw(chance, onQuorum));
+        }
+        int firstHalt = disasters.stream().allMatch(Disaster::isOfStore) ? 0 : 1;
+        this.halt = Halt.values()[chance.nextInt(firstHalt, Halt.values().length)];
+        this.schedule = drawSchedule().first(maxFaults);
+        if (onQuorum) {
+            settings.putAll(SimQuorum.settings(Simulation.BROKERS));
+            schedule = schedule.onQuorum();
+        }
+    }
+
+    private Schedule drawSchedule() {
+        List<Entry> entries = new ArrayList<>();
+        long atMs = 0;
+        for (int left = chance.nextInt(MAX_CHANGES + 1); left > 0; left--) {
+            atMs += chance.nextInt(GAP_MS);
+            entries.add(new Entry(atMs, atMs + chance.nextInt(GAP_MS), drawChange()));
+        }
+        if (chance.nextInt(4) == 0) {
+            entries.add(new Entry(0, atMs + chance.nextInt(3 * GAP_MS), new Mistake.Late()));
+        }
+        return Schedule.drawFaults(chance, Simulation.BROKERS, List.of("b1", "b2", "b3", "c1"), MAX_FAULTS).with(entries);
+    }
+
+    private Fault drawChange() {
+        TopicPartition partition = new TopicPartition(TOPIC, chance.nextInt(Simulation.PARTITIONS));
+        int first = chance.nextInt(Simulation.BROKERS);
+        List<Integer> brokers = IntStream.range(first, first + Math.min(replicas, 2))
+                .mapToObj(number -> 1 + number % Simulation.BROKERS)
+                .toList();
+        return switch (chance.nextInt(6)) {
+            case 0, 1 -> new Order("deletes and creates the topic", () -> {
+                world.operator().deleteTopic(TOPIC);
+                createTopic();
+            });
+            case 2 -> new TopicChange.RecordDeletion(partition, chance.nextInt(1_000));
+            default -> new Order("moves " + partition + " to " + brokers, () -> world.operator().reassign(partition, brokers));
+        };
+    }
+
+    /** An order of the user that nobody undoes. */
+    private record Order(String what, Runnable order) implements Fault {
+        @Override
+        public void begin(World world) {
+            order.run();
+        }
+
+        @Override
+        public void end(World world) {}
+
+        @Override
+        public String toString() {
+            return "the user " + what;
+        }
+    }
+
+    /** Replaces what the seed has drawn, for a run that looks for one kind of bug. */
+    DisasterSimulation focused(Halt how, Disaster... these) {
+        halt = how;
+        disasters = List.of(these);
+        return this;
+    }
+
+    @Override
+    public World world() {
+        return world;
+    }
+
+    @Override
+    public boolean isStranded() {
+        return stranded;
+    }
+
+    @Override
+    public void run() {
+        try {
+            SimWriter writer = begin();
+            live();
+            if (!stranded) {
+                if (chance.nextBoolean()) {
+                    writer.finish();
+                }
+                world.runFor(chance.nextInt(GAP_MS));
+                survive();
+            }
+            world.reviewEnd();
+        } catch (RuntimeException | AssertionError e) {
+            throw new FailedRunException(MistakeSimulationTest.class, seed, toString(), world.timeline(), e);
+        }
+    }
+
+    private SimWriter begin() {
+        world.addBrokers(Simulation.BROKERS, settings);
+        world.records().keep(TOPIC);
+        createTopic();
+        world.runUntil(world.operator()::isDone, LIMIT_MS, "the topic is created");
+        SimWriter writer = writer();
+        world.runUntil(() -> writer.acknowledged() > 0, LIMIT_MS, "a first record is written");
+        return writer;
+    }
+
+    private void createTopic() {
+        world.operator().createTopic(TOPIC, Simulation.PARTITIONS, replicas, topic);
+    }
+
+    private SimWriter writer() {
+        return world.writer(TOPIC, Simulation.PARTITIONS, SimWriter.Acks.ALL).unchecked();
+    }
+
+    /** The time before the disaster. */
+    private void live() {
+        for (Disaster disaster : disasters) {
+            long atMs = chance.nextLong(schedule.lengthMs() + 1);
+            world.timeline().after(atMs * 1_000_000, Traced.of("PREPARE " + disaster, () -> disaster.prepare(world)));
+        }
+        schedule.begin(world);
+        world.runFor(schedule.lengthMs() + 1);
+        for (SimNode node : world.brokers()) {
+            if (node.hasFailedDisk()) {
+                node.restart();
+            }
+        }
+        await(() -> world.operator().isDone() || isAnyStranded(), world.operator());
+        stranded = isAnyStranded();
+    }
+
+    private boolean isAnyStranded() {
+        return partitions().anyMatch(world.lostWrites()::isStranded);
+    }
+
+    private void survive() {
+        world.timeline().note("DISASTER");
+        halt();
+        long creation = world.store().creationOf(TOPIC);
+        disasters.forEach(disaster -> disaster.strike(world));
+        boolean isKnowable = disasters.size() == 1 && disasters.get(0).leavesEvidence(halt);
+        Map<TopicPartition, Survivors> survivors = new TreeMap<>();
+        if (isKnowable && creation == world.store().creationOf(TOPIC) && !world.store().isDeleting(TOPIC)) {
+            partitions().forEach(partition -> survivors.put(partition, survivorsOf(partition)));
+        }
+        restart();
+        world.runFor(chance.nextInt(PATIENCE_MS));
+        world.records().requireOnDisk();
+        disasters.forEach(disaster -> disaster.correct(world));
+        recover();
+        world.runFor(AFTERMATH_MS);
+        world.records().requireOnDisk();
+        survivors.forEach((partition, records) -> {
+            if (!liveReplicas(partition).isEmpty()) {
+                await(() -> world.store().leader(partition) >= 0, partition + " has a leader");
+                records.requireServed(partition, world.broker(world.store().leader(partition)).disks());
+            }
+        });
+    }
+
+    private Survivors survivorsOf(TopicPartition partition) {
+        return world.records().survivorsOn(liveReplicas(partition).stream().flatMap(id -> world.broker(id).disks().stream()).toList());
+    }
+
+    private void halt() {
+        for (SimNode node : inAnyOrder()) {
+            switch (halt) {
+                case NONE -> {}
+                case SHUTDOWN -> {
+                    node.stop();
+                    world.runUntil(() -> !node.isRunning(), 2 * LIMIT_MS, node + " stops");
+                    node.hold();
+                }
+                case KILL -> node.hold();
+                case POWER_CUT -> {
+                    partitions().forEach(world.invariants()::suspend);
+                    if (chance.nextBoolean()) {
+                        node.disks().forEach(SimDisk::flush);
+                    }
+                    node.crash();
+                }
+            }
+        }
+    }
+
+    private void restart() {
+        world.runFor(chance.nextInt(halt == Halt.NONE ? PATIENCE_MS : GAP_MS));
+        for (SimNode node : inAnyOrder()) {
+            if (!node.isRetired()) {
+                node.restart();
+                world.runFor(chance.nextBoolean() ? 0 : chance.nextInt(4 * GAP_MS));
+            }
+        }
+    }
+
+    /** The operator waits for the brokers, creates a topic that is gone, and elects where no leader appears. */
+    private void recover() {
+        for (SimNode node : world.brokers()) {
+            await(() -> node.isRetired() || (node.broker() != null && world.store().isRegistered(node.id())), new Refusal(node));
+        }
+        if (world.store().isDeleting(TOPIC) && world.brokers().stream().anyMatch(SimNode::isRetired)) {
+            return;
+        }
+        await(() -> !world.store().isDeleting(TOPIC), "the deletion that the backup has is complete");
+        if (!world.store().hasTopic(TOPIC)) {
+            replicas = Math.min(replicas, (int) world.brokers().stream().filter(node -> !node.isRetired()).count());
+            createTopic();
+            await(world.operator()::isDone, world.operator());
+        }
+        partitions().filter(partition -> !liveReplicas(partition).isEmpty()).forEach(this::recover);
+        SimWriter writer = writer();
+        int minIsr = Integer.parseInt(topic.get("min.insync.replicas"));
+        if (partitions().allMatch(partition -> liveReplicas(partition).size() >= minIsr)) {
+            await(() -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0), "each partition accepts writes");
+        }
+    }
+
+    private record Refusal(SimNode node) {
+        @Override
+        public String toString() {
+            return node + " serves and is registered; it has said " + node.refusals().stream().distinct().toList();
+        }
+    }
+
+    private void recover(TopicPartition partition) {
+        BooleanSupplier isLed = () -> liveReplicas(partition).contains(world.store().leader(partition));
+        BooleanSupplier isInSync = () -> isLed.getAsBoolean() && world.store().inSync(partition).containsAll(liveReplicas(partition));
+        world.runFor(GAP_MS);
+        if (!holdsWithin(PATIENCE_MS, isLed)) {
+            world.invariants().suspend(partition);
+            world.operator().electUncleanly(partition);
+        }
+        await(isInSync, partition + " has a leader, and its replicas are in sync");
+    }
+
+    private List<Integer> liveReplicas(TopicPartition partition) {
+        return world.store().replicas(partition).stream().filter(id -> !world.broker(id).isRetired()).toList();
+    }
+
+    private List<SimNode> inAnyOrder() {
+        List<SimNode> nodes = new ArrayList<>(world.brokers());
+        Collections.rotate(nodes, chance.nextInt(nodes.size()));
+        Collections.swap(nodes, 0, chance.nextInt(2));
+        return nodes;
+    }
+
+    private static Stream<TopicPartition> partitions() {
+        return IntStream.range(0, Simulation.PARTITIONS).mapToObj(number -> new TopicPartition(TOPIC, number));
+    }
+
+    /** A lost record explains more than the wait that it prolongs. */
+    private void await(BooleanSupplier condition, Object what) {
+        if (!holdsWithin(LIMIT_MS, condition)) {
+            world.records().requireOnDisk();
+            throw new AssertionError("not within " + LIMIT_MS + " ms: " + what + "; the ISRs are " + world.store().inSync());
+        }
+    }
+
+    /** Checks the condition at intervals, as it reads the store. */
+    private boolean holdsWithin(int limitMs, BooleanSupplier condition) {
+        for (int ms = 0; ms < limitMs && !condition.getAsBoolean(); ms += STEP_MS) {
+            world.runFor(STEP_MS);
+        }
+        return condition.getAsBoolean();
+    }
+
+    @Override
+    public String toString() {
+        return "%s\n%d replicas, %s\n%s\nhalt %s, then %s".formatted(settings, replicas, topic, schedule, halt, disasters);
+    }
+}
