@@ -1,12 +1,12 @@
 package io.moldau.sim;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.IntStream;
 import io.moldau.broker.log.checkpoint.MetaProperties;
-import java.util.Objects;
-import io.moldau.controller.store.StorePaths;
-import java.util.random.RandomGenerator;
 import io.moldau.controller.store.MemoryTree.Backup;
+import io.moldau.controller.store.StorePaths;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mistake that takes history from a cluster: metadata, or files on which replication relies. Serves one run of a
@@ -50,7 +50,11 @@ interface Disaster {
             case 10 -> new StoreLost();
             case 11 -> new TopicLost();
             case 12 -> new Duplicate(broker, chance.nextBoolean(), chance.nextBoolean());
-            default -> new Undone(chance.nextBoolean() ? new Mistake.WrongStore(chance.nextBoolean()) : new Mistake.TopicIdDropped(Simulation.TOPIC));
+            default ->
+                new Undone(
+                        chance.nextBoolean()
+                                ? new Mistake.WrongStore(chance.nextBoolean())
+                                : new Mistake.TopicIdDropped(Simulation.TOPIC));
         };
     }
 
@@ -61,7 +65,8 @@ interface Disaster {
             SimNode node = world.broker(broker);
             if (world.quorum().admitsLossOf(broker)) {
                 node.retire();
-                IntStream.range(0, node.disks().size()).forEach(disk -> world.diskMistakes().remove(broker, disk, ""));
+                IntStream.range(0, node.disks().size())
+                        .forEach(disk -> world.diskMistakes().remove(broker, disk, ""));
             }
         }
     }

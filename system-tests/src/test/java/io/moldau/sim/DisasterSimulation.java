@@ -1,22 +1,22 @@
 package io.moldau.sim;
 
-import java.util.Map;
-import java.util.Collections;
-import java.util.TreeMap;
-import io.moldau.sim.runtime.Traced;
-import java.util.stream.IntStream;
-import java.util.random.RandomGenerator;
 import io.moldau.protocol.api.TopicPartition;
-import java.util.ArrayList;
-import io.moldau.sim.disk.SimDisk;
-import io.moldau.sim.client.SimWriter;
-import java.util.stream.Stream;
-import java.util.function.BooleanSupplier;
-import java.util.SplittableRandom;
-import java.util.List;
 import io.moldau.sim.Disaster.Halt;
 import io.moldau.sim.Schedule.Entry;
 import io.moldau.sim.check.AcknowledgedRecords.Survivors;
+import io.moldau.sim.client.SimWriter;
+import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.runtime.Traced;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One run on one seed. A cluster with a topic that is to be kept for ever goes through ordinary faults and a user's
@@ -54,6 +54,10 @@ final class DisasterSimulation implements Run {
     private Schedule schedule;
     private Halt halt;
     private List<Disaster> disasters = new ArrayList<>();
+
+    /** Whether the backups are of an earlier topic of the same name, which has longer logs. */
+    private boolean restoresEarlierTopic;
+
     private boolean stranded;
 
     DisasterSimulation(long seed, boolean onQuorum, int maxFaults) {
@@ -67,8 +71,12 @@ final class DisasterSimulation implements Run {
         for (int left = chance.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
             disasters.add(Disaster.draw(chance, onQuorum));
         }
-        int firstHalt = disasters.stream().allMatch(Disaster::isOfStore) ? 0 : 1;
-        this.halt = Halt.values()[chance.nextInt(firstHalt, Halt.values().length)];
+        List<Halt> halts = new ArrayList<>(List.of(Halt.values()));
+        if (!disasters.stream().allMatch(Disaster::isOfStore)) {
+            halts.set(halts.indexOf(Halt.NONE), Halt.POWER_CUT);
+        }
+        this.halt = halts.get(chance.nextInt(halts.size()));
+        this.restoresEarlierTopic = chance.nextInt(5) == 0;
         this.schedule = drawSchedule().first(maxFaults);
         if (onQuorum) {
             settings.putAll(SimQuorum.settings(Simulation.BROKERS));
@@ -86,7 +94,8 @@ final class DisasterSimulation implements Run {
         if (chance.nextInt(4) == 0) {
             entries.add(new Entry(0, atMs + chance.nextInt(3 * GAP_MS), new Mistake.Late()));
         }
-        return Schedule.drawFaults(chance, Simulation.BROKERS, List.of("b1", "b2", "b3", "c1"), MAX_FAULTS).with(entries);
+        return Schedule.drawFaults(chance, Simulation.BROKERS, List.of("b1", "b2", "b3", "c1"), MAX_FAULTS)
+                .with(entries);
     }
 
     private Fault drawChange() {
@@ -96,12 +105,12 @@ final class DisasterSimulation implements Run {
                 .mapToObj(number -> 1 + number % Simulation.BROKERS)
                 .toList();
         return switch (chance.nextInt(6)) {
-            case 0, 1 -> new Order("deletes and creates the topic", () -> {
-                world.operator().deleteTopic(TOPIC);
-                createTopic();
-            });
+            case 0, 1 -> new Order("deletes and creates the topic", this::recreateTopic);
             case 2 -> new TopicChange.RecordDeletion(partition, chance.nextInt(1_000));
-            default -> new Order("moves " + partition + " to " + brokers, () -> world.operator().reassign(partition, brokers));
+            default ->
+                new Order(
+                        "moves " + partition + " to " + brokers,
+                        () -> world.operator().reassign(partition, brokers));
         };
     }
 
@@ -125,6 +134,12 @@ final class DisasterSimulation implements Run {
     DisasterSimulation focused(Halt how, Disaster... these) {
         halt = how;
         disasters = List.of(these);
+        return this;
+    }
+
+    /** Takes the backups from an earlier topic of the same name. */
+    DisasterSimulation afterRecreation() {
+        restoresEarlierTopic = true;
         return this;
     }
 
@@ -170,6 +185,11 @@ final class DisasterSimulation implements Run {
         world.operator().createTopic(TOPIC, Simulation.PARTITIONS, replicas, topic);
     }
 
+    private void recreateTopic() {
+        world.operator().deleteTopic(TOPIC);
+        createTopic();
+    }
+
     private SimWriter writer() {
         return world.writer(TOPIC, Simulation.PARTITIONS, SimWriter.Acks.ALL).unchecked();
     }
@@ -188,6 +208,14 @@ final class DisasterSimulation implements Run {
             }
         }
         await(() -> world.operator().isDone() || isAnyStranded(), world.operator());
+        if (restoresEarlierTopic && !isAnyStranded()) {
+            disasters.forEach(disaster -> disaster.prepare(world));
+            recreateTopic();
+            await(world.operator()::isDone, world.operator());
+            SimWriter writer = writer();
+            await(() -> writer.acknowledged() > 0, "the new topic has a record");
+            writer.finish();
+        }
         stranded = isAnyStranded();
     }
 
@@ -202,7 +230,9 @@ final class DisasterSimulation implements Run {
         disasters.forEach(disaster -> disaster.strike(world));
         boolean isKnowable = disasters.size() == 1 && disasters.get(0).leavesEvidence(halt);
         Map<TopicPartition, Survivors> survivors = new TreeMap<>();
-        if (isKnowable && creation == world.store().creationOf(TOPIC) && !world.store().isDeleting(TOPIC)) {
+        if (isKnowable
+                && creation == world.store().creationOf(TOPIC)
+                && !world.store().isDeleting(TOPIC)) {
             partitions().forEach(partition -> survivors.put(partition, survivorsOf(partition)));
         }
         restart();
@@ -215,13 +245,17 @@ final class DisasterSimulation implements Run {
         survivors.forEach((partition, records) -> {
             if (!liveReplicas(partition).isEmpty()) {
                 await(() -> world.store().leader(partition) >= 0, partition + " has a leader");
-                records.requireServed(partition, world.broker(world.store().leader(partition)).disks());
+                records.requireServed(
+                        partition, world.broker(world.store().leader(partition)).disks());
             }
         });
     }
 
     private Survivors survivorsOf(TopicPartition partition) {
-        return world.records().survivorsOn(liveReplicas(partition).stream().flatMap(id -> world.broker(id).disks().stream()).toList());
+        return world.records()
+                .survivorsOn(liveReplicas(partition).stream()
+                        .flatMap(id -> world.broker(id).disks().stream())
+                        .toList());
     }
 
     private void halt() {
@@ -258,14 +292,18 @@ final class DisasterSimulation implements Run {
     /** The operator waits for the brokers, creates a topic that is gone, and elects where no leader appears. */
     private void recover() {
         for (SimNode node : world.brokers()) {
-            await(() -> node.isRetired() || (node.broker() != null && world.store().isRegistered(node.id())), new Refusal(node));
+            await(
+                    () -> node.isRetired()
+                            || (node.broker() != null && world.store().isRegistered(node.id())),
+                    new Refusal(node));
         }
         if (world.store().isDeleting(TOPIC) && world.brokers().stream().anyMatch(SimNode::isRetired)) {
             return;
         }
         await(() -> !world.store().isDeleting(TOPIC), "the deletion that the backup has is complete");
         if (!world.store().hasTopic(TOPIC)) {
-            replicas = Math.min(replicas, (int) world.brokers().stream().filter(node -> !node.isRetired()).count());
+            replicas = Math.min(replicas, (int)
+                    world.brokers().stream().filter(node -> !node.isRetired()).count());
             createTopic();
             await(world.operator()::isDone, world.operator());
         }
@@ -273,20 +311,25 @@ final class DisasterSimulation implements Run {
         SimWriter writer = writer();
         int minIsr = Integer.parseInt(topic.get("min.insync.replicas"));
         if (partitions().allMatch(partition -> liveReplicas(partition).size() >= minIsr)) {
-            await(() -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0), "each partition accepts writes");
+            await(
+                    () -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0),
+                    "each partition accepts writes");
         }
     }
 
     private record Refusal(SimNode node) {
         @Override
         public String toString() {
-            return node + " serves and is registered; it has said " + node.refusals().stream().distinct().toList();
+            return node + " serves and is registered; it has said "
+                    + node.refusals().stream().distinct().toList();
         }
     }
 
     private void recover(TopicPartition partition) {
-        BooleanSupplier isLed = () -> liveReplicas(partition).contains(world.store().leader(partition));
-        BooleanSupplier isInSync = () -> isLed.getAsBoolean() && world.store().inSync(partition).containsAll(liveReplicas(partition));
+        BooleanSupplier isLed =
+                () -> liveReplicas(partition).contains(world.store().leader(partition));
+        BooleanSupplier isInSync =
+                () -> isLed.getAsBoolean() && world.store().inSync(partition).containsAll(liveReplicas(partition));
         world.runFor(GAP_MS);
         if (!holdsWithin(PATIENCE_MS, isLed)) {
             world.invariants().suspend(partition);
@@ -296,7 +339,9 @@ final class DisasterSimulation implements Run {
     }
 
     private List<Integer> liveReplicas(TopicPartition partition) {
-        return world.store().replicas(partition).stream().filter(id -> !world.broker(id).isRetired()).toList();
+        return world.store().replicas(partition).stream()
+                .filter(id -> !world.broker(id).isRetired())
+                .toList();
     }
 
     private List<SimNode> inAnyOrder() {
@@ -314,7 +359,8 @@ final class DisasterSimulation implements Run {
     private void await(BooleanSupplier condition, Object what) {
         if (!holdsWithin(LIMIT_MS, condition)) {
             world.records().requireOnDisk();
-            throw new AssertionError("not within " + LIMIT_MS + " ms: " + what + "; the ISRs are " + world.store().inSync());
+            throw new AssertionError("not within " + LIMIT_MS + " ms: " + what + "; the ISRs are "
+                    + world.store().inSync());
         }
     }
 
@@ -328,6 +374,14 @@ final class DisasterSimulation implements Run {
 
     @Override
     public String toString() {
-        return "%s\n%d replicas, %s\n%s\nhalt %s, then %s".formatted(settings, replicas, topic, schedule, halt, disasters);
+        return "%s\n%d replicas, %s\n%s\nhalt %s, then %s%s"
+                .formatted(
+                        settings,
+                        replicas,
+                        topic,
+                        schedule,
+                        halt,
+                        disasters,
+                        restoresEarlierTopic ? " of an earlier topic" : "");
     }
 }

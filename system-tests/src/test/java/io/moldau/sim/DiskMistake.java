@@ -1,12 +1,12 @@
 package io.moldau.sim;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.util.List;
-import java.util.LinkedHashSet;
 import io.moldau.sim.disk.SimDisk;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** One mistake with the files of a broker that does not run. Serves one run: it keeps the copy that it restores. */
 final class DiskMistake {
@@ -51,7 +51,10 @@ final class DiskMistake {
         Kind kind = Kind.values()[chance.nextInt(Kind.values().length)];
         int targets = kind == Kind.FORGOTTEN ? 1 : kind == Kind.CLONED ? 2 : 3;
         return new DiskMistake(
-                1 + chance.nextInt(Simulation.BROKERS), kind, Target.values()[chance.nextInt(targets)], chance.nextInt(1_000));
+                1 + chance.nextInt(Simulation.BROKERS),
+                kind,
+                Target.values()[chance.nextInt(targets)],
+                chance.nextInt(1_000));
     }
 
     int broker() {
@@ -94,7 +97,9 @@ final class DiskMistake {
     /** Raft holds only while a majority keeps its log, and no voter returns with an older one. */
     private boolean endangersQuorum(World world, Place at) {
         boolean hasLog = at.path().isEmpty() ? at.disk() == 0 : at.path().contains("quorum");
-        return hasLog && world.quorum().exists() && (kind == Kind.RESTORED || !world.quorum().admitsLossOf(broker));
+        return hasLog
+                && world.quorum().exists()
+                && (kind == Kind.RESTORED || !world.quorum().admitsLossOf(broker));
     }
 
     /** Corrects a mistake for which a broker has to refuse to start, and restarts the broker. */

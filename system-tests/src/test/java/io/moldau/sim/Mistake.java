@@ -1,13 +1,13 @@
 package io.moldau.sim;
 
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.util.List;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.sim.Schedule.Entry;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
-import io.moldau.sim.Schedule.Entry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Mistakes of people from which a cluster recovers with its whole history, so that every rule holds. Those that take
@@ -53,7 +53,8 @@ final class Mistake {
         /** A broker with empty disks cannot know that a store is wrong. */
         @Override
         public void begin(World world) {
-            if (!world.brokers().stream().allMatch(node -> node.disks().stream().allMatch(disk -> disk.exists(MetaProperties.NAME)))) {
+            if (!world.brokers().stream()
+                    .allMatch(node -> node.disks().stream().allMatch(disk -> disk.exists(MetaProperties.NAME)))) {
                 return;
             } else if (foreign) {
                 world.storeMistakes().swap(Simulation.TOPIC);
@@ -144,7 +145,8 @@ final class Mistake {
         }
 
         private void make(World world) {
-            if (world.lostWrites().mayLose(mistake.broker()) && !world.storeMistakes().isDisplaced()) {
+            if (world.lostWrites().mayLose(mistake.broker())
+                    && !world.storeMistakes().isDisplaced()) {
                 world.broker(mistake.broker()).kill();
                 mistake.make(world);
                 world.broker(mistake.broker()).ensureRunning();

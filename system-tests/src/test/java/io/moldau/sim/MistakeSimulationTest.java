@@ -1,8 +1,9 @@
 package io.moldau.sim;
 
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Clusters under mixed faults and the mistakes of people, one for each seed. Two seeds in five make a {@link Mistake}
@@ -15,6 +16,7 @@ class MistakeSimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.mistakes", 40);
 
     @Test
+    @Tag("chaos")
     void noMistakeLosesARecord() throws InterruptedException, ExecutionException {
         Seeds.run("MistakeSimulationTest", SEEDS, MistakeSimulationTest::simulation);
     }

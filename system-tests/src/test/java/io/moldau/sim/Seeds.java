@@ -2,7 +2,6 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.LongFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import java.util.function.LongFunction;
 
 /** Runs the seeds that the system properties name; {@link SimulationTest} lists them. */
 final class Seeds {
@@ -45,7 +43,8 @@ final class Seeds {
         }
     }
 
-    private static void runMany(String name, int seeds, LongFunction<Run> ofSeed) throws InterruptedException, ExecutionException {
+    private static void runMany(String name, int seeds, LongFunction<Run> ofSeed)
+            throws InterruptedException, ExecutionException {
         Runtime jvm = Runtime.getRuntime();
         int threads = (int) Math.min(jvm.availableProcessors(), jvm.maxMemory() / HEAP_BYTES_PER_RUN);
         long startNs = System.nanoTime();

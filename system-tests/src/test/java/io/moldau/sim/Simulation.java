@@ -14,6 +14,7 @@ import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimMember;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimTransactions;
+import io.moldau.sim.client.SimWeakReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import io.moldau.sim.plant.Plant;
@@ -93,7 +94,10 @@ final class Simulation implements Run {
     /** A run in which people make mistakes as well, with the first {@code maxFaults} faults. */
     static Simulation withMistakes(long seed, int maxFaults) {
         Simulation simulation = new Simulation(seed);
-        simulation.schedule = simulation.schedule.with(Mistake.draw(new SplittableRandom(seed).split())).first(maxFaults);
+        simulation.schedule = simulation
+                .schedule
+                .with(Mistake.draw(new SplittableRandom(seed).split()))
+                .first(maxFaults);
         simulation.test = MistakeSimulationTest.class;
         return simulation;
     }
@@ -144,8 +148,7 @@ final class Simulation implements Run {
                 checkClients();
             }
         } catch (RuntimeException | AssertionError e) {
-            throw new FailedRunException(
-                    test, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
+            throw new FailedRunException(test, seed, settings + "\n" + variant + "\n" + schedule, world.timeline(), e);
         }
     }
 
@@ -296,6 +299,9 @@ final class Simulation implements Run {
         await(() -> writers.stream().allMatch(SimWriter::isDone), SETTLE_LIMIT_MS, "every write has a result");
         awaitCommits();
         committers.forEach(SimCommitter::finish);
+        if (variant.isCleaned()) {
+            awaitWeakReaders();
+        }
         SimReader last = reader();
         await(() -> hasReadAll(last), READ_LIMIT_MS, "a new reader reads all records");
         awaitReadersAndMembers(last);
@@ -305,6 +311,15 @@ final class Simulation implements Run {
             throw Rule.HISTORY.broken(TOPIC, anomalies.size() + " anomalies, such as " + anomalies.get(0));
         }
         world.reviewEnd();
+    }
+
+    /** Waits until clients that advance by records alone have read the compacted logs. */
+    private void awaitWeakReaders() {
+        for (int partition = 0; partition < World.OFFSET_PARTITIONS; partition++) {
+            TopicPartition id = new TopicPartition(GroupCoordinatorKind.TOPIC, partition);
+            SimWeakReader reader = world.weakReader(id);
+            await(() -> reader.isDone() || isStranded(id), READ_LIMIT_MS, reader);
+        }
     }
 
     /** Waits until the readers and members of the whole run are as far as the new reader. */

@@ -17,6 +17,7 @@ import io.moldau.sim.client.SimMember;
 import io.moldau.sim.client.SimOperator;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimTransactions;
+import io.moldau.sim.client.SimWeakReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.hostile.HostileClient;
@@ -245,6 +246,11 @@ public final class World {
         byte[] content = value == null || value.length == 0 ? record.key() : value;
         history.add(new Read(
                 pass, record.partition().partition(), record.offset(), Value.parse(Objects.requireNonNull(content))));
+    }
+
+    /** Starts a reader that cannot step over a response without records. */
+    public SimWeakReader weakReader(TopicPartition partition) {
+        return new SimWeakReader(this, newClient(), partition).start();
     }
 
     /** Starts a client that commits and fetches the offsets of a group for one partition. */

@@ -1,7 +1,5 @@
 package io.moldau.sim.client;
 
-import io.moldau.protocol.message.ElectLeadersRequest;
-import io.moldau.protocol.message.ElectLeadersResponse;
 import io.moldau.config.ClientConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -20,6 +18,8 @@ import io.moldau.protocol.message.DeleteRecordsRequest.DeleteRecordsTopic;
 import io.moldau.protocol.message.DeleteRecordsResponse;
 import io.moldau.protocol.message.DeleteTopicsRequest;
 import io.moldau.protocol.message.DeleteTopicsResponse;
+import io.moldau.protocol.message.ElectLeadersRequest;
+import io.moldau.protocol.message.ElectLeadersResponse;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
@@ -188,12 +188,20 @@ public final class SimOperator {
     public void electUncleanly(TopicPartition partition) {
         ElectLeadersRequest request = ElectLeadersRequest.builder()
                 .electionType(UNCLEAN)
-                .topicPartitions(List.of(new ElectLeadersRequest.TopicPartitions(partition.topic(), List.of(partition.partition()))))
+                .topicPartitions(List.of(
+                        new ElectLeadersRequest.TopicPartitions(partition.topic(), List.of(partition.partition()))))
                 .timeoutMs(TIMEOUT_MS)
                 .build();
-        add(() -> client.sendToController(call(request, ElectLeadersResponse.class, answer -> answer.errorCode() != ErrorCode.NONE.code()
-                ? answer.errorCode()
-                : answer.replicaElectionResults().get(0).partitionResult().get(0).errorCode())));
+        add(() -> client.sendToController(call(
+                request,
+                ElectLeadersResponse.class,
+                answer -> answer.errorCode() != ErrorCode.NONE.code()
+                        ? answer.errorCode()
+                        : answer.replicaElectionResults()
+                                .get(0)
+                                .partitionResult()
+                                .get(0)
+                                .errorCode())));
     }
 
     private static int errorOf(AlterPartitionReassignmentsResponse answer) {

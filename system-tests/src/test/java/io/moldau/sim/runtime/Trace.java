@@ -58,7 +58,11 @@ final class Trace {
     }
 
     void note(long atNs, String words) {
-        append(new Entry(atNs, "", words));
+        Entry entry = new Entry(atNs, "", words);
+        append(entry);
+        if (listener != null) {
+            listener.accept(entry.toString());
+        }
     }
 
     private void append(Entry entry) {
