@@ -1,9 +1,11 @@
 #!/usr/bin/env node
-// kafkajs 2.2: creates a topic per codec, produces, consumes and compares. Argument: bootstrap address.
+// kafkajs 2.2: creates a topic per codec, produces, consumes and compares; then reads a compacted topic.
+// Argument: bootstrap address.
 'use strict'
 
 const { createHash } = require('crypto')
-const { CompressionTypes, CompressionCodecs, Kafka, logLevel } = require('kafkajs')
+const { setTimeout: pause } = require('timers/promises')
+const { CompressionTypes, CompressionCodecs, ConfigResourceTypes, Kafka, logLevel } = require('kafkajs')
 
 CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy')
 
@@ -131,10 +133,40 @@ async function session(kafka, codec) {
   return good
 }
 
+// kafkajs never gets past a response whose batches have no records. The cleaning here empties several segments.
+async function compactedSession(kafka) {
+  const topic = 'kafkajs-compacted'
+  const segments = { name: 'segment.bytes', value: '1048576' }
+  const admin = kafka.admin()
+  await admin.connect()
+  await admin.createTopics({
+    topics: [{ topic, numPartitions: 1, replicationFactor: 1, configEntries: [segments] }],
+    timeout: WAIT_MS,
+  })
+  const producer = kafka.producer()
+  await producer.connect()
+  // Each batch fills a segment. The cleaner leaves the last sealed one and the active one.
+  const messages = Array.from({ length: BATCH }, (_, key) => ({ key: `${key}`, value: 'x'.repeat(3000) }))
+  const batches = 5
+  for (let index = 0; index < batches; index++) await producer.send({ topic, messages })
+  await producer.disconnect()
+  const configEntries = [segments, { name: 'cleanup.policy', value: 'compact' }]
+  await admin.alterConfigs({ resources: [{ type: ConfigResourceTypes.TOPIC, name: topic, configEntries }] })
+  const firstOffset = async () => Number((await admin.fetchTopicOffsetsByTimestamp(topic, 1))[0].offset)
+  const deadline = Date.now() + WAIT_MS
+  while ((await firstOffset()) < (batches - 2) * BATCH && Date.now() < deadline) await pause(100)
+  await admin.disconnect()
+  const read = await consume(kafka, topic, 2 * BATCH)
+  const good = read.count === 2 * BATCH
+  console.log(`${good ? 'ok  ' : 'FAIL'} kafkajs compacted: read ${read.count} of ${2 * BATCH} records`)
+  return good
+}
+
 async function main() {
   const kafka = new Kafka({ brokers: [bootstrap], clientId: 'session', ...PATIENT, logLevel: logLevel.WARN })
   let good = true
   for (const codec of Object.keys(CODECS)) good = (await session(kafka, codec)) && good
+  good = (await compactedSession(kafka)) && good
   process.exitCode = good ? 0 : 1
 }
 

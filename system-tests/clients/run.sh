@@ -31,7 +31,7 @@ else
   bootstrap=127.0.0.1:$port
   http=$((port + 7))
   printf '%s\n' broker.id=1 "listeners=PLAINTEXT://$bootstrap" "log.dirs=$work/data" "moldau.http.port=$http" offsets.topic.replication.factor=1 \
-    zookeeper.connection.timeout.ms=240000 group.initial.rebalance.delay.ms=200 > "$work/server.properties"
+    zookeeper.connection.timeout.ms=240000 group.initial.rebalance.delay.ms=200 log.cleaner.backoff.ms=500 > "$work/server.properties"
   "$root/bin/moldau" broker start "$work/server.properties" > "$work/broker.out" 2>&1 &
   broker=$!
   for _ in $(seq 2400); do
@@ -50,12 +50,12 @@ run() {
 for session in kcat_session.py kafka_python_session.py kafkajs_session.js group_session.py; do
   run "$session" "$bootstrap"
 done
-expected=19
+expected=20
 if [ -n "$broker" ]; then # Kafka has no HTTP port; the last two sessions start brokers of their own
   run console_session.js "$bootstrap" "http://localhost:$http"
   run failover_session.py "$((port + 1))"
   run secure_dev_session.sh "$((port + 5))" "$work/secure"
-  expected=22
+  expected=23
 fi
 [ "$status" -eq 0 ] || [ ! -f "$work/broker.out" ] || tail -40 "$work/broker.out"
 passed=$(grep -c '^ok ' "$work/results")
