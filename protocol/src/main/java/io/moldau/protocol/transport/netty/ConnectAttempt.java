@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to connect to a host: resolves its name, then tries its addresses in turn. On the connection's loop. */
@@ -27,6 +29,9 @@ final class ConnectAttempt {
     private final Class<? extends Channel> socketClass;
     private final ConnectionOptions options;
     private final ConnectionHandler handler;
+
+    /** Why each address so far has failed. */
+    private final List<Throwable> causes = new ArrayList<>(0);
 
     ConnectAttempt(
             String host,
@@ -83,21 +88,33 @@ final class ConnectAttempt {
             if (done.isSuccess()) {
                 return;
             }
+            causes.add(done.cause());
             if (index + 1 < addresses.length) {
                 connect(addresses, index + 1);
             } else {
-                handler.onClosed(failure(done.cause()));
+                handler.onClosed(failure(host + ":" + port, causes));
             }
         });
     }
 
-    private IOException failure(@Nullable Throwable cause) {
-        String message = "cannot connect to " + host + ":" + port;
-        return isRefusal(cause) ? new ConnectionRefusedException(message, cause) : new IOException(message, cause);
+    /**
+     * One refusal shows that nothing listens on the host, whatever its other addresses do: a name often has an IPv6
+     * address to which there is no route.
+     *
+     * @param causes one for each address
+     */
+    static IOException failure(String peer, List<Throwable> causes) {
+        String message = "cannot connect to " + peer;
+        for (Throwable cause : causes) {
+            if (isRefusal(cause)) {
+                return new ConnectionRefusedException(message, cause);
+            }
+        }
+        return new IOException(message, causes.get(causes.size() - 1));
     }
 
     /** Only the message identifies a refused connection: the exception's type depends on the native transport. */
-    private static boolean isRefusal(@Nullable Throwable cause) {
+    private static boolean isRefusal(Throwable cause) {
         return cause instanceof ConnectException
                 && cause.getMessage() != null
                 && cause.getMessage().contains("refused");
