@@ -9,9 +9,22 @@ import java.util.List;
 
 /** Translates the platform's I/O errors into the exceptions of {@code log.disk}. */
 final class DiskErrors {
-    /** The messages of errno for a device or file system that has failed: its unwritten pages may be lost. */
-    private static final List<String> GONE =
-            List.of("Input/output error", "Read-only file system", "No such device", "Stale file handle");
+    /**
+     * The messages of errno for a device or file system that has failed, in the words of glibc, musl and the BSDs: its
+     * unwritten pages may be lost.
+     */
+    private static final List<String> GONE = List.of(
+            "Input/output error",
+            "I/O error",
+            "Read-only file system",
+            "No such device",
+            "Device not configured",
+            "Stale file handle",
+            "Stale NFS file handle",
+            "Structure needs cleaning");
+
+    private static final List<String> FULL =
+            List.of("No space left on device", "Disk quota exceeded", "Quota exceeded", "Disc quota exceeded");
 
     private DiskErrors() {}
 
@@ -28,7 +41,7 @@ final class DiskErrors {
             return missing;
         }
         String text = String.valueOf(error.getMessage());
-        if (text.contains("No space left on device") || text.contains("Disk quota exceeded")) {
+        if (FULL.stream().anyMatch(text::contains)) {
             return new DiskFullException(path + ": " + text, error);
         }
         if (GONE.stream().anyMatch(text::contains)) {
