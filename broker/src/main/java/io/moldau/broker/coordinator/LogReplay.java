@@ -99,7 +99,7 @@ final class LogReplay {
             buffer.clear().limit(slice.sizeInBytes());
             slice.read(0, buffer);
             return replay(buffer.flip(), before);
-        } catch (InvalidBatchException e) {
+        } catch (InvalidBatchException | ApiException e) {
             return before.failed(String.valueOf(e.getMessage()));
         }
     }

@@ -49,7 +49,7 @@ public final class LogCompaction {
     /** Completes when the last cleaning or repair that was begun has ended: their drafts have the same names. */
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
 
-    /** Describes the corruption that the cleaner found, if any: the log is not cleaned until a repair or a restart. */
+    /** What the cleaner could not read, if anything: the log is not cleaned until a repair or a restart. */
     private @Nullable String damage;
 
     LogCompaction(LogContext context, LogState state, BatchCursor cursor) {
@@ -155,6 +155,12 @@ public final class LogCompaction {
             damage = reason;
             state.integrity().suspectSealed();
             LOG.error("{} is not cleaned until a repair, and keeps all its records: {}", context.partition(), reason);
+        }
+
+        @Override
+        public void lacksCodec(String reason) {
+            damage = reason;
+            LOG.error("{} is not cleaned until a restart, and keeps all its records: {}", context.partition(), reason);
         }
 
         @Override

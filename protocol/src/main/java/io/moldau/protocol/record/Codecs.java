@@ -1,5 +1,7 @@
 package io.moldau.protocol.record;
 
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -7,16 +9,23 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.xerial.snappy.SnappyError;
 
 /**
  * The compression codecs of one thread, with the contexts and buffers that they reuse. The creator closes it. Each
- * native library is loaded when its codec is first used. Confined to one thread at a time.
+ * native library is loaded when its codec is first used; if it cannot be, each use of that codec throws an {@link
+ * ApiException} with UNSUPPORTED_COMPRESSION_TYPE until the process ends. Confined to one thread at a time.
  */
 public final class Codecs implements AutoCloseable {
     /** A typical compression ratio, for the initial buffer size when decompressing. */
     private static final int GUESSED_RATIO = 4;
 
     private static final int INITIAL_BYTES = 1024;
+
+    /** Completes with the first failure to load a library, which concerns the whole process. */
+    private static final CompletableFuture<String> UNAVAILABLE = new CompletableFuture<>();
 
     private final Map<CompressionType, Codec> readers = new EnumMap<>(CompressionType.class);
     private final Map<Compression, Codec> writers = new HashMap<>();
@@ -36,6 +45,8 @@ public final class Codecs implements AutoCloseable {
             writers.computeIfAbsent(compression, Codecs::create).compress(source, from, count, compressed);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (LinkageError | SnappyError e) {
+            throw unavailable(compression.type(), e);
         }
         return Arrays.copyOf(compressed.array(), compressed.size());
     }
@@ -60,9 +71,10 @@ public final class Codecs implements AutoCloseable {
             from = 0;
             source.get(at, array, 0, count);
         }
-        Codec codec = readers.computeIfAbsent(type, t -> create(Compression.of(t)));
         try {
-            codec.decompress(array, from, count, out);
+            readers.computeIfAbsent(type, t -> create(Compression.of(t))).decompress(array, from, count, out);
+        } catch (LinkageError | SnappyError e) {
+            throw unavailable(type, e);
         } catch (InvalidBatchException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -101,6 +113,23 @@ public final class Codecs implements AutoCloseable {
                 (otherBits | compression.type().id()));
         new RecordBatch().wrap(buffer, 0).renewCrc();
         return buffer;
+    }
+
+    /**
+     * Passes on why the first native library could not be loaded, once: on the calling thread if that has happened
+     * already, and otherwise on the thread that fails. The listener must not block, and stays for the life of the process.
+     */
+    public static void whenUnavailable(Consumer<String> listener) {
+        CompletableFuture<Void> unused = UNAVAILABLE.thenAccept(listener);
+    }
+
+    private static ApiException unavailable(CompressionType type, Error error) {
+        String problem = "the native library for " + type.configName() + " cannot be loaded from java.io.tmpdir";
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        UNAVAILABLE.complete(problem + "=" + System.getProperty("java.io.tmpdir") + " ("
+                + String.valueOf(cause.getMessage()).lines().findFirst().orElse("") + ")");
+        return new ApiException(
+                ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, problem + ", which must be writable and not noexec");
     }
 
     private static byte[] bytes(ByteBuffer source, int at, int count) {

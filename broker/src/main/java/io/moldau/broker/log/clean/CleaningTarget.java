@@ -29,6 +29,9 @@ public interface CleaningTarget {
     /** The log cannot be cleaned any further: it has records that cannot be read, and must not lose them. */
     void damaged(String reason);
 
+    /** The log cannot be cleaned before a restart: it has records of a codec that this process cannot load. */
+    void lacksCodec(String reason);
+
     /** The cleaning has ended, successfully or not. */
     void ended();
 

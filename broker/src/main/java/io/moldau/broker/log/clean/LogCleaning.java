@@ -7,6 +7,8 @@ import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentDraft;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.BatchFilter;
 import java.io.IOException;
 import java.util.List;
@@ -251,6 +253,8 @@ public final class LogCleaning {
             if (!steps.isAborted()) {
                 log.damaged(String.valueOf(error.getMessage()));
             }
+        } else if (error instanceof ApiException e && e.error() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE) {
+            log.lacksCodec(String.valueOf(e.getMessage()));
         } else if (error instanceof DiskFullException e) {
             LOG.warn("{} is not cleaned until its volume has more room: {}", context.partition(), e.getMessage());
         } else if (error instanceof IOException e) {
