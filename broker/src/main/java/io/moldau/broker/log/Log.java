@@ -78,6 +78,16 @@ public final class Log {
         return state.start();
     }
 
+    /** The log start offset that survives a kill and a machine crash. It follows a raised one within a write. */
+    public long durableStartOffset() {
+        return durability.durableStart();
+    }
+
+    /** Sets the listener that runs on the loop when {@link #durableStartOffset()} has risen. */
+    public void onStartDurable(Runnable listener) {
+        durability.onStartDurable(listener);
+    }
+
     public long endOffset() {
         return state.end();
     }

@@ -148,6 +148,7 @@ public final class LogCompaction {
         @Override
         public void cleanedUpTo(long offset) {
             checkpoint().set(context.partition(), offset);
+            state.segmentsReplaced();
         }
 
         @Override

@@ -41,6 +41,15 @@ final class LogDurability {
 
     private long unflushedSinceMs;
 
+    /** The log start offset, and what a restart after a crash finds of it. */
+    private long start;
+
+    private long durableStart;
+    private boolean writingStart;
+
+    /** Runs when {@link #durableStart} has risen. */
+    private Runnable onStartDurable = () -> {};
+
     /** Runs after each flush, successful or not. */
     private Runnable onFlushed = () -> {};
 
@@ -74,6 +83,8 @@ final class LogDurability {
         this.epochs = epochs;
         this.recoveryPoint = recoveryPoint;
         this.requestedOffset = recoveryPoint;
+        this.start = start;
+        this.durableStart = start;
         this.directoryDurable = recoveryPoint > start;
         this.directoryRequested = directoryDurable;
     }
@@ -88,6 +99,56 @@ final class LogDurability {
 
     void onFlushed(Runnable listener) {
         onFlushed = listener;
+    }
+
+    long durableStart() {
+        return durableStart;
+    }
+
+    void onStartDurable(Runnable listener) {
+        onStartDurable = listener;
+    }
+
+    /** Starts to write a higher log start offset. The logs of a directory share such writes. */
+    void startRaised(long offset) {
+        setStart(offset);
+        writeStart();
+    }
+
+    /** Called during a truncation, which writes the checkpoint. */
+    void startLowered(long offset) {
+        setStart(offset);
+        durableStart = Math.min(durableStart, offset);
+    }
+
+    private void setStart(long offset) {
+        start = offset;
+        context.dir().logStartOffsets().set(context.partition(), offset);
+    }
+
+    private void writeStart() {
+        if (writingStart || durableStart >= start || !context.dir().isOnline()) {
+            return;
+        }
+        writingStart = true;
+        long target = start;
+        int truncationsBefore = truncations;
+        context.inBackground(
+                "writing the log start offset of",
+                () -> {
+                    context.dir().logStartOffsets().writeIfChanged();
+                    return target;
+                },
+                written -> {
+                    writingStart = false;
+                    if (written != null && !context.isClosed()) {
+                        if (truncations == truncationsBefore) {
+                            durableStart = target;
+                            onStartDurable.run();
+                        }
+                        writeStart();
+                    }
+                });
     }
 
     /** Called after an append. The first one starts to force the directory and the topic id. */
@@ -272,6 +333,8 @@ final class LogDurability {
         truncations++;
         recoveryPoint = offset;
         requestedOffset = offset;
+        durableStart = Math.min(durableStart, offset);
+        startRaised(offset);
         context.dir().recoveryPoints().set(context.partition(), offset);
         context.dir().highWatermarks().set(context.partition(), offset);
     }

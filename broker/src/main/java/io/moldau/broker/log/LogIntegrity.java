@@ -154,6 +154,7 @@ public final class LogIntegrity {
         quarantine.update(offsets, List.of());
         quarantine.save();
         state.compaction().repaired();
+        state.segmentsReplaced();
     }
 
     /** Replaces consecutive segments, which end at {@code endOffset}, with drafts. */

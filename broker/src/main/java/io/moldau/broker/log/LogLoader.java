@@ -7,6 +7,7 @@ import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
 import io.moldau.broker.log.recovery.CorruptTail;
@@ -22,6 +23,7 @@ import io.moldau.config.TopicConfig;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,6 +46,12 @@ public final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
     private final SegmentRecovery recovery = new SegmentRecovery();
+
+    /**
+     * How much this loader may still read to verify indexes of aborted transactions that have no count, as after Kafka
+     * has written them. The limit keeps such a start fast; the audit verifies the other indexes.
+     */
+    private long verifiableBytes = 512L << 20;
 
     /**
      * Creates the partition's directory with an empty log. Nothing is forced to the disk: see {@link LogDurability}.
@@ -109,11 +117,7 @@ public final class LogLoader {
         quarantine.loaded(new OffsetRange(startOffset, endOffset));
         segments.active().unseal();
 
-        var producers = new ProducerLog(
-                context,
-                new ProducerStates(context.services().maxProducers()),
-                SnapshotFiles.among(files, disk, directory));
-        producers.rebuild(segments, recovery.cursor(), endOffset);
+        ProducerLog producers = loadProducers(context, files, segments);
         recovery.cursor().stop();
         segments.closeIdle();
         long durable = clean ? endOffset : Math.min(endOffset, recoveryPoint);
@@ -131,6 +135,46 @@ public final class LogLoader {
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
                 topicId);
+    }
+
+    /** Also rebuilds the indexes of aborted transactions that are missing, short or damaged. */
+    private ProducerLog loadProducers(LogContext context, Set<String> files, SegmentList segments) throws IOException {
+        var counts = new AbortCounts(context, files);
+        List<Segment> uncounted = counts.check(segments);
+        var producers = new ProducerLog(
+                context,
+                new ProducerStates(context.services().maxProducers()),
+                SnapshotFiles.among(files, context.disk(), context.directory()),
+                counts);
+        long endOffset = segments.active().endOffset();
+        producers.rebuild(segments, recovery.cursor(), endOffset);
+        if (producers.hasTransactions(segments)) {
+            long from = firstVerifiable(segments, new HashSet<>(uncounted));
+            if (from < endOffset) {
+                producers.verifyAndRebuild(from, segments, recovery.cursor(), endOffset);
+            }
+            try {
+                counts.save(segments);
+            } catch (DiskFullException e) {
+                LOG.warn("The aborted transactions of {} are counted later: {}", context.partition(), e.getMessage());
+            }
+        }
+        return producers;
+    }
+
+    /** The base offset of the oldest uncounted segment from which the rest of the log is within the limit. */
+    private long firstVerifiable(SegmentList segments, Set<Segment> uncounted) {
+        long from = Long.MAX_VALUE;
+        long bytes = 0;
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            bytes += segments.get(i).sizeInBytes();
+            if (bytes <= verifiableBytes && uncounted.contains(segments.get(i))) {
+                from = segments.get(i).baseOffset();
+                verifiableBytes -= bytes;
+                bytes = 0;
+            }
+        }
+        return from;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.OffsetRange;
@@ -155,6 +156,7 @@ final class LogState {
         integrity.quarantine().acceptGap(new OffsetRange(end, baseOffset));
         segments.active().sealAt(baseOffset);
         producers.snapshot(baseOffset);
+        producers.countAborted(segments);
         segments.add(createSegment(baseOffset, limits, nowMs));
         // Up to the next record, not to the last one: the cleaner only takes segments below the recovery point.
         durability.flush(baseOffset);
@@ -191,7 +193,7 @@ final class LogState {
             lowered |= durability.truncatedTo(newEnd);
             if (start > newEnd) {
                 start = newEnd;
-                context.dir().logStartOffsets().set(context.partition(), newEnd);
+                durability.startLowered(newEnd);
                 lowered = true;
             }
             durability.persistTruncation(lowered);
@@ -229,7 +231,6 @@ final class LogState {
             start = offset;
             highWatermark = offset;
             end = offset;
-            context.dir().logStartOffsets().set(context.partition(), offset);
             compaction.truncatedTo(oldBaseOffset);
             durability.restartedAt(offset);
             durability.persistTruncation(true);
@@ -281,7 +282,7 @@ final class LogState {
         if (offset > start) {
             start = offset;
             highWatermark = Math.max(highWatermark, offset);
-            context.dir().logStartOffsets().set(context.partition(), offset);
+            durability.startRaised(offset);
             epochs.truncated(epochs.epochs().truncateFromStart(offset));
             boundsChanged();
         }
@@ -330,6 +331,19 @@ final class LogState {
         context.deleteLater(paths, limits.deleteDelayMs());
     }
 
+    /** Called after a cleaning or a repair has replaced segments. */
+    void segmentsReplaced() {
+        try {
+            if (context.dir().isOnline()) {
+                producers.countAborted(segments);
+            }
+        } catch (DiskFullException e) {
+            LOG.warn("The aborted transactions of {} are counted later: {}", context.partition(), e.getMessage());
+        } catch (IOException e) {
+            context.dir().fail("counting the aborted transactions of " + context.partition(), e);
+        }
+    }
+
     void closeIdleFiles() {
         try {
             segments.closeIdle();
@@ -346,6 +360,7 @@ final class LogState {
         }
         durability.flushNow(end);
         segments.close();
+        producers.countAborted(segments);
         producers.close(end, segments.sizeInBytes() > 0);
         context.dir().highWatermarks().set(context.partition(), highWatermark);
         return true;

@@ -24,11 +24,13 @@ final class ProducerLog {
     private final LogContext context;
     private final ProducerStates states;
     private final SnapshotFiles snapshots;
+    private final AbortCounts counts;
 
-    ProducerLog(LogContext context, ProducerStates states, SnapshotFiles snapshots) {
+    ProducerLog(LogContext context, ProducerStates states, SnapshotFiles snapshots, AbortCounts counts) {
         this.context = context;
         this.states = states;
         this.snapshots = snapshots;
+        this.counts = counts;
     }
 
     ProducerStates states() {
@@ -59,6 +61,20 @@ final class ProducerLog {
         }
     }
 
+    /** Whether the log has or had transactions, as far as that shows without reading it. */
+    boolean hasTransactions(SegmentList segments) {
+        return counts.showTransactions(segments)
+                || states.describe().stream()
+                        .anyMatch(each -> each.coordinatorEpoch() >= 0 || each.txnFirstOffset() >= 0);
+    }
+
+    /** Notes the sizes of the indexes of aborted transactions, after segments were sealed or replaced. */
+    void countAborted(SegmentList segments) throws IOException {
+        if (hasTransactions(segments)) {
+            counts.save(segments);
+        }
+    }
+
     /** Applies an appended batch. If it aborts a transaction, adds that transaction to the segment's index. */
     void appended(RecordBatch batch, Segment segment) throws IOException {
         AbortedTransaction aborted = states.appended(batch);
@@ -75,19 +91,57 @@ final class ProducerLog {
      * among them.
      */
     void rebuild(SegmentList segments, BatchCursor cursor, long endOffset) throws IOException {
-        long from = snapshots.restoreLatest(states, endOffset, firstWithoutIndex(segments));
-        from = Math.max(from, segments.first().baseOffset());
+        if (!replayFrom(firstWithoutIndex(segments), segments, cursor, endOffset)) {
+            replayFrom(firstWithoutIndex(segments), segments, cursor, endOffset);
+        }
+    }
+
+    /** Like {@link #rebuild}, after it has compared the indexes from {@code offset} on with their batches. */
+    void verifyAndRebuild(long offset, SegmentList segments, BatchCursor cursor, long endOffset) throws IOException {
+        replayFrom(offset, segments, cursor, endOffset);
+        rebuild(segments, cursor, endOffset);
+    }
+
+    /**
+     * Replays the log from a snapshot at or before an offset.
+     *
+     * @return false if an index that seemed complete lacks a transaction; it is marked as incomplete then
+     */
+    private boolean replayFrom(long offset, SegmentList segments, BatchCursor cursor, long endOffset)
+            throws IOException {
+        long from = Math.max(restore(offset, endOffset), segments.first().baseOffset());
+        boolean confirmed = true;
         for (int i = Math.max(0, segments.floor(from)); i < segments.size(); i++) {
             Segment segment = segments.get(i);
+            boolean indexed = segment.transactions().isComplete();
             try {
                 replay(segment, cursor, from, endOffset);
             } catch (CorruptSegmentException e) {
+                if (!indexed) {
+                    // The markers after the damage are unknown: readers of committed records wait for a repair.
+                    segment.transactions().markIncomplete();
+                }
                 // A producer whose batches lie after the damage counts as unknown: any sequence of its next batch is
                 // accepted.
                 LOG.warn("Some producers of {} are unknown: {}", context.partition(), e.getMessage());
             }
+            confirmed &= !indexed || segment.transactions().isComplete();
             from = Math.max(from, segment.endOffset());
         }
+        return confirmed;
+    }
+
+    /** Restores the newest usable snapshot up to an offset; returns its offset, or 0. */
+    private long restore(long upTo, long endOffset) throws IOException {
+        long cleanedOffset = context.dir().cleanerOffsets().get(context.partition(), 0);
+        long offset = snapshots.restoreLatest(states, endOffset, upTo);
+        // Compaction may have removed the marker of a transaction that is open in the snapshot: it would never end.
+        while (offset > 0
+                && offset < cleanedOffset
+                && states.describe().stream().anyMatch(each -> each.txnFirstOffset() >= 0)) {
+            offset = snapshots.restoreLatest(states, endOffset, offset - 1);
+        }
+        return offset;
     }
 
     /** The base offset of the first segment whose index of aborted transactions is incomplete, or {@code MAX_VALUE}. */
@@ -109,10 +163,10 @@ final class ProducerLog {
         boolean more = from < endOffset && segment.seek(cursor, from);
         while (more && cursor.batch().baseOffset() < endOffset) {
             RecordBatch batch = cursor.batch().isControl() ? cursor.wholeBatch() : cursor.batch();
-            if (indexed) {
-                states.appended(batch);
-            } else {
+            if (!indexed) {
                 appended(batch, segment);
+            } else if (states.appended(batch) != null && !transactions.has(batch.baseOffset())) {
+                transactions.markIncomplete();
             }
             more = cursor.next();
         }

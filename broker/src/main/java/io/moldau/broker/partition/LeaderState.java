@@ -45,6 +45,7 @@ final class LeaderState {
         this.isr = new IsrState(leader);
         this.negotiation = new IsrNegotiation(isr, log, ports, this::onIsrSettled);
         this.epochStartOffset = log.endOffset();
+        log.onStartDurable(this::completeDeletions);
         long nowMs = ports.nowMs();
         long longAgoMs = nowMs - ports.replication().maxLagMs() - 1;
         for (int replica : leader.replicas()) {
@@ -57,6 +58,7 @@ final class LeaderState {
     /** Proposes no further ISR changes, and ignores the controller's responses. */
     void end() {
         negotiation.end();
+        log.onStartDurable(() -> {});
     }
 
     /** The role, with the ISR that the controller has confirmed. */
@@ -140,6 +142,7 @@ final class LeaderState {
             parked.acknowledgements().failReplicating(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
         }
         advanceHighWatermark();
+        completeDeletions();
     }
 
     /**
@@ -179,15 +182,21 @@ final class LeaderState {
                 && ports.replication().isAlive().test(replica);
     }
 
-    /** The first offset that every live replica has: all of them have deleted the records before it. */
+    /** The first offset that every live replica has: all of them have deleted the records before it, durably. */
     long lowWatermark() {
-        long low = log.logStartOffset();
+        long low = log.durableStartOffset();
         for (Map.Entry<Integer, FollowerProgress> each : followers.entrySet()) {
             if (ports.replication().isAlive().test(each.getKey())) {
                 low = Math.min(low, each.getValue().logStartOffset());
             }
         }
         return low;
+    }
+
+    private void completeDeletions() {
+        if (!parked.deletions().isEmpty()) {
+            parked.deletions().completeUpTo(lowWatermark());
+        }
     }
 
     /**
@@ -203,9 +212,7 @@ final class LeaderState {
         }
         onFetch(replica, request.offset(), request.logStartOffset());
         advanceHighWatermark();
-        if (!parked.deletions().isEmpty()) {
-            parked.deletions().completeUpTo(lowWatermark());
-        }
+        completeDeletions();
         // A caught-up in-sync follower needs no further read until the log grows. Whether another
         // follower may join the ISR also depends on other things, such as whether its broker is live.
         ReadResult records = LogReading.records(log, request, isr.mayContain(replica.brokerId()), throttle(replica));

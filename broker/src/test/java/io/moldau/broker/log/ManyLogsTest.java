@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
+import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.protocol.api.TopicPartition;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -145,10 +147,10 @@ class ManyLogsTest {
         assertThat(again.epochs().entries()).containsExactly(new EpochStart(EPOCH, 0));
     }
 
-    /** The file of epochs follows a new log start offset at once, the checkpoint of that offset only later. */
+    /** The file of epochs may follow a new log start offset before the checkpoint of that offset does. */
     @ParameterizedTest
     @CsvSource({"1, boot-1", "3, boot-1", "4, boot-1", "3, boot-2", "4, boot-2"})
-    void recordsThatARestartMakesReadableAgainHaveTheirEpochs(long start, String bootId) {
+    void recordsThatARestartMakesReadableAgainHaveTheirEpochs(long start, String bootId) throws IOException {
         fixture.open();
         Log log = fixture.log();
         fixture.append(log, Batches.of(2, 1), EPOCH);
@@ -161,6 +163,7 @@ class ManyLogsTest {
         });
         fixture.scheduler.runReady();
         disk.kill();
+        disk.delete(OffsetCheckpoint.LOG_START_OFFSETS);
 
         Log again = reopened(bootId);
 

@@ -182,8 +182,7 @@ class TransactionsTest {
         assertOneAbortedAndOneOpen(again);
         assertThat(again.dir().cleanerOffsets().get(LogFixture.PARTITION, -1)).isZero();
         fixture.close();
-        disk.delete(FIRST_INDEX);
-        assertThat(aborted(open(), 0)).as("once is enough").isEmpty();
+        assertThat(open().dir().lacksTransactions()).as("once is enough").isFalse();
     }
 
     @Test

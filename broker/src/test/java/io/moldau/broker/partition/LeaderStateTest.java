@@ -211,6 +211,7 @@ class LeaderStateTest {
             shard.require(ZERO).deleteRecordsBefore(1, TIMEOUT_MS, (error, start) -> replies.add(error));
             return true;
         });
+        fixture.scheduler.runReady();
 
         assertThat(replies).containsExactly(ErrorCode.NONE);
     }

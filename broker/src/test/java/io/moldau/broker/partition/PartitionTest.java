@@ -72,6 +72,7 @@ class PartitionTest {
             });
             return true;
         });
+        fixture.scheduler.runReady();
         assertThat(errors).containsExactly(ErrorCode.NONE);
         return offsets.get(0);
     }

@@ -25,6 +25,10 @@ public final class LeaderEpochFile {
         } catch (FileNotFoundException e) {
             return List.of();
         }
+        if (!text.isEmpty() && !text.endsWith("\n")) {
+            // An offset without its last digits is still a number.
+            throw new MalformedFileException(path, "the last line is cut off");
+        }
         var epochs = new ArrayList<EpochStart>();
         EpochStart last = new EpochStart(-1, -1);
         for (String entry : CheckpointText.parse(path, text)) {

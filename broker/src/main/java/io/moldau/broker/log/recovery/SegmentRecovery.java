@@ -143,7 +143,7 @@ public final class SegmentRecovery {
                     return false;
                 }
             }
-            return segment.lastTimestampHolds(cursor);
+            return segment.isMaxTimestampIndexed() && segment.lastTimestampHolds(cursor);
         } catch (CorruptSegmentException e) {
             return false;
         }

@@ -278,6 +278,11 @@ public final class Segment {
         return search.lastTimestampHolds(cursor);
     }
 
+    /** Whether the time index ends with the largest timestamp that {@link #scanTail} has found, as a sealed one does. */
+    public boolean isMaxTimestampIndexed() throws IOException {
+        return indexes.maxTimestamp() <= indexes.times().lastTimestamp();
+    }
+
     /** Rebuilds both indexes from the headers of the batches. */
     public void rebuildIndexes(BatchCursor cursor, String reason) throws IOException {
         search.rebuildIndexes(cursor, reason);

@@ -135,6 +135,16 @@ public final class TransactionIndex {
         return true;
     }
 
+    /** Whether the index has a valid entry for the marker at this offset. */
+    public boolean has(long markerOffset) throws IOException {
+        try {
+            int index = firstEndingFrom(markerOffset);
+            return index < entries && entryOrThrow(index).lastOffset() == markerOffset;
+        } catch (CorruptSegmentException e) {
+            return false;
+        }
+    }
+
     private int firstEndingFrom(long offset) throws IOException {
         int low = 0;
         int high = entries;
