@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.api.jobs.JobRelations;
@@ -79,6 +80,7 @@ public final class Broker {
             SecurityGraph security,
             ConfigFeed feed,
             BrokerPorts ports,
+            VerifiedStore store,
             StoreMetrics storeMetrics,
             BrokerLifecycle membership,
             Optional<QuorumGraph> quorum) {
@@ -130,7 +132,7 @@ public final class Broker {
                         .and(transactions.coordinators().observer(loop))
                         .and(new ReassignmentJobs(jobs, loop, metadata::image)),
                 partition -> metadata.image().mayHave(partition));
-        this.logs = new LogGraph(id, configs, feed, ports, jobs, partitions);
+        this.logs = new LogGraph(id, clusterId, configs, feed, ports, store, jobs, partitions);
         this.control = new ControlPlane(id, clusterId, config, ports, dialer, metadata, logs.replicas());
         FetchSessionCache sessions = new FetchSessionCache(
                 ports.networkLoops(),
@@ -238,11 +240,15 @@ public final class Broker {
         return relations;
     }
 
-    /** Opens the logs, then the listeners, then joins the cluster; on the controller loop. */
-    CompletableFuture<Broker> open() {
+    /**
+     * Opens the logs, then the listeners, then joins the cluster; on the controller loop.
+     *
+     * @param wasMember whether the log directories named this cluster before this start
+     */
+    CompletableFuture<Broker> open(boolean wasMember) {
         configs.applyTo(logs.replicas(), logs.store(), quotas, server);
         configs.applyTo(control.controller());
-        return logs.open().thenCompose(report -> listen().thenCompose(bound -> join(report.mayHaveLostWrites())));
+        return logs.open(wasMember).thenCompose(lostWrites -> listen().thenCompose(bound -> join(lostWrites)));
     }
 
     private CompletableFuture<Void> listen() {
@@ -262,12 +268,16 @@ public final class Broker {
     private CompletableFuture<Broker> join(boolean lostWrites) {
         metadata.listenToDeletions(topics -> groups.runOnAll(shard -> shard.topicsDeleted(topics)));
         metadata.listen(control.controllerChannel()::onImage);
+        metadata.listen(image -> logs.witness().count());
         relations.rules().start(membership, control.controller());
         BrokerNode node = new BrokerNode(
                 advertised, config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
         return registration
                 .begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites)
-                .thenApply(live -> this);
+                .thenApply(live -> {
+                    logs.witness().start();
+                    return this;
+                });
     }
 
     /** The control plane exists before the first request for a producer id. */

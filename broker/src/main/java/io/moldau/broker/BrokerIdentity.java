@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.disk.Disk;
@@ -68,8 +69,8 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
             throw new StartupException("%s belongs to cluster %s, but the metadata store has cluster %s."
                             .formatted(disk.name(), owner, clusterId)
                     + " Either zookeeper.connect or quorum.voters is wrong:"
-                    + " correct it. Or the cluster was created again and this data is obsolete:"
-                    + " delete or empty the directory");
+                    + " correct it. Or the store has lost that cluster: moldau recover rebuilds it in an empty store."
+                    + " To join the other cluster instead, give this broker an empty directory");
         }
     }
 
@@ -97,6 +98,10 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
             MetaProperties wanted = new MetaProperties(finalBrokerId, clusterId, directoryId);
             if (!found.equals(Optional.of(wanted))) {
                 try {
+                    if (found.isEmpty() && disk.exists(ShutdownMarker.BOOT_NAME)) {
+                        // As after rm -r *, which leaves the hidden files that vouch for the logs.
+                        ShutdownMarker.markLostWrites(disk);
+                    }
                     wanted.write(disk);
                 } catch (IOException e) {
                     LOG.warn("cannot write {}/{}: {}", disk.name(), MetaProperties.NAME, e.toString());

@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.control.ReadMetadataHandler;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
@@ -202,7 +203,8 @@ record Handlers(
         return List.of(
                 new DescribeQuorumHandler(calls, config.network().interBrokerListener(), ports.clock()),
                 new AlterQuorumHandler(calls),
-                new MigrateMetadataHandler(calls));
+                new MigrateMetadataHandler(calls),
+ new InterBrokerOnly<>(new ReadMetadataHandler(ports.store(), ports.controllerLoop()), config.network()));
     }
 
     private List<ApiHandler<?>> ofAcls() {

@@ -1,5 +1,7 @@
 package io.moldau.broker;
 
+import io.moldau.broker.control.TopicFactReads;
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
@@ -31,9 +33,10 @@ final class LogGraph {
     private final Distribution flushes = new Distribution();
     private final LogStore store;
     private final LogDirNotifier notifier;
+    private final Witness witness;
     private final Replicas replicas;
 
-    LogGraph(int brokerId, Configs configs, ConfigFeed feed, BrokerPorts ports, Jobs jobs, Partitions partitions) {
+    LogGraph(int brokerId, String clusterId, Configs configs, ConfigFeed feed, BrokerPorts ports, VerifiedStore verified, Jobs jobs, Partitions partitions) {
         this.ports = ports;
         this.topics = configs.topics();
         Loop loop = ports.controllerLoop();
@@ -54,11 +57,18 @@ final class LogGraph {
                 partition -> partitions.shardOf(partition).loop(),
                 this::onLogDirFailure);
         this.notifier = new LogDirNotifier(ports.store(), loop, brokerId);
-        this.replicas = new Replicas(store, partitions, new TopicConfigReads(feed, topics), topics::of, loop);
+        TopicFactReads facts = new TopicFactReads(verified, loop);
+        var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
+        this.witness = new Witness(brokerId, clusterId, ports, verified, configs.stored(), unconfirmed, store);
+        this.replicas = new Replicas(store, partitions, new TopicConfigReads(feed, topics), topics::of, facts, witness::onLogAhead, ports.alarms(), loop);
     }
 
     LogStore store() {
         return store;
+    }
+
+    Witness witness() {
+        return witness;
     }
 
     Replicas replicas() {
@@ -70,11 +80,16 @@ final class LogGraph {
         return flushes;
     }
 
-    /** Opens and recovers the logs. Fails with a {@link StartupException} if no directory can be used. */
-    CompletableFuture<StoreReport> open() {
+    /**
+     * Opens and recovers the logs. Fails with a {@link StartupException} if no directory can be used.
+     *
+     * @param wasMember whether the log directories named this cluster before this start
+     * @return whether the replicas may lack records that the controller assumes they have, or the reverse
+     */
+    CompletableFuture<Boolean> open(boolean wasMember) {
         return StartupSteps.<StoreReport>call(
                         done -> store.open(ports.bootId(), partition -> topics.of(partition.topic()), done))
-                .thenApply(report -> {
+                .thenCompose(report -> {
                     report.directories().forEach(directory -> LOG.info("opened {}", directory));
                     if (!hasOnlineDirectory()) {
                         throw new CompletionException(new StartupException("no log directory can be used"));
@@ -82,12 +97,13 @@ final class LogGraph {
                     replicas.adopt();
                     // Settings that changed while the logs were being opened were not applied to them.
                     replicas.configure(topics::of);
-                    return report;
+                    return witness.compare(wasMember).thenApply(differs -> differs || report.mayHaveLostWrites());
                 });
     }
 
     /** Stops the replicas, then flushes every log and marks it clean. */
     void close(Runnable closed) {
+        witness.stop();
         replicas.shutDown(() -> store.close(closed));
     }
 

@@ -1,5 +1,7 @@
 package io.moldau.broker;
 
+import org.jspecify.annotations.Nullable;
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
@@ -25,13 +27,17 @@ final class Startup {
     private final Optional<QuorumGraph> quorum;
     private final Consumer<Broker> created;
     private final StoreMetrics storeMetrics = new StoreMetrics();
+    private final VerifiedStore store;
     private final BrokerLifecycle membership;
 
     private Startup(BrokerConfig config, BrokerPorts ports, Optional<QuorumGraph> quorum, Consumer<Broker> created) {
         this.quorum = quorum;
         this.config = config;
-        this.ports = ports.with(
-                new MeasuredStore(quorum.map(QuorumGraph::store).orElseGet(ports::store), ports.clock(), storeMetrics));
+        this.store = new VerifiedStore(
+                new MeasuredStore(quorum.map(QuorumGraph::store).orElseGet(ports::store), ports.clock(), storeMetrics),
+                ports.controllerLoop(),
+                ports.alarms());
+        this.ports = ports.with(store);
         this.created = created;
         this.membership = new BrokerLifecycle(this.ports.store(), ports.controllerLoop(), ports.random());
     }
@@ -52,23 +58,40 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> start() {
+        return StartupSteps.inBackground(
+                        ports.background(),
+                        ports.controllerLoop(),
+                        () -> BrokerIdentity.read(ports.disks(), config.brokerId(), null))
+                .thenCompose(identity -> start(identity.clusterId()));
+    }
+
+    /** @param ownCluster the cluster that the log directories name, if any */
+    private CompletableFuture<Broker> start(@Nullable String ownCluster) {
         if (!hasBothStores()) {
             membership.listenToMigrations(ports.exit());
         }
         CompletableFuture<Broker> started =
-                clusterId().thenCompose(this::identify).thenCompose(Broker::open);
+                clusterId().thenCompose(this::identify).thenCompose(broker -> broker.open(ownCluster != null));
         // A broker that has started keeps trying instead.
         membership.listenToDenials(reason -> started.completeExceptionally(new StartupException(reason)));
-        // A quorum in which this broker had founded another cluster would refuse the migration.
-        quorum.flatMap(QuorumGraph::clusterId)
-                .ifPresent(id -> membership.listenToEmptyStore(() -> started.completeExceptionally(emptyQuorum(id))));
+        // Another cluster in that store would stand in the way of its real data, of a recovery, and of a migration.
+        if (ownCluster != null) {
+            membership.listenToEmptyStore(() -> started.completeExceptionally(emptyStore(ownCluster)));
+        }
         return started;
     }
 
-    private static StartupException emptyQuorum(String clusterId) {
-        return new StartupException("the log directories belong to cluster " + clusterId + ", but the quorum is empty."
-                + " If that cluster uses ZooKeeper, set zookeeper.connect beside quorum.voters and run moldau migrate."
-                + " Otherwise quorum.voters is wrong, or the voters have lost their files " + QuorumLog.NAME);
+    private StartupException emptyStore(String clusterId) {
+        String start = "the log directories belong to cluster " + clusterId + ", but ";
+        String recover = " If the metadata is lost, moldau recover rebuilds it from the log directories";
+        if (!config.usesZooKeeper()) {
+            return new StartupException(start + "the quorum is empty."
+                    + " If that cluster uses ZooKeeper, set zookeeper.connect beside quorum.voters and run moldau migrate."
+                    + " Otherwise quorum.voters is wrong, or the voters have lost their files " + QuorumLog.NAME + "."
+                    + recover);
+        }
+        return new StartupException(start + "ZooKeeper has no cluster."
+                + " Check zookeeper.connect with its chroot, and that ZooKeeper has its data directory." + recover);
     }
 
     private CompletableFuture<String> clusterId() {
@@ -130,6 +153,7 @@ final class Startup {
                                     security,
                                     feed,
                                     ports,
+                                    store,
                                     storeMetrics,
                                     membership,
                                     quorum);

@@ -38,6 +38,7 @@ public final class Log {
     private final LogSearch search;
     private TopicConfig config;
     private @Nullable Uuid topicId;
+    private boolean held;
 
     /** May be called on any thread; the log belongs to the context's loop from then on. */
     Log(LogContext context, TopicConfig config, LoadedLog loaded) {
@@ -142,6 +143,16 @@ public final class Log {
         config = changed;
         appender.chooseJitter(changed.segments());
         compaction().configure(changed.compaction());
+    }
+
+    /** Holds retention and compaction back while the log may belong to another topic than its configuration. */
+    public void hold(boolean isHeld) {
+        held = isHeld;
+    }
+
+    /** Whether the configuration is known to be this log's, and current: retention and compaction wait for that. */
+    public boolean mayRemoveRecords() {
+        return !held && !config.isUnconfirmed();
     }
 
     public long sizeInBytes() {
@@ -306,7 +317,7 @@ public final class Log {
     /** Runs one round of retention; returns how many segments it deleted. Their files go after the topic's delay. */
     public int deleteOldSegments(long nowMs) {
         context.loop().assertOnLoop();
-        return context.isClosed() || !dir().isOnline() ? 0 : state.deleteOldSegments(config, nowMs);
+        return context.isClosed() || !dir().isOnline() || !mayRemoveRecords() ? 0 : state.deleteOldSegments(config, nowMs);
     }
 
     /** Expires idle producers. */

@@ -21,6 +21,16 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     private final List<ConfigFeed.Listener> listeners = new ArrayList<>();
     private volatile HashPMap<ConfigEntity, Map<String, String>> stored = HashTreePMap.empty();
 
+    private Substitute onMissing = (entity, before) -> Optional.empty();
+
+    /** Decides what is in force when the node of an entity has gone. */
+    @FunctionalInterface
+    public interface Substitute {
+
+        /** The settings that replace {@code before}; empty if the entity has none now. */
+        Optional<Map<String, String>> of(ConfigEntity entity, Map<String, String> before);
+    }
+
     /** @param loop the store's loop */
     public StoredConfigs(Loop loop) {
         this.loop = loop;
@@ -29,6 +39,23 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     /** The stored settings of an entity; empty if it has none. Any thread. */
     public Map<String, String> of(ConfigEntity entity) {
         return stored.getOrDefault(entity, Map.of());
+    }
+
+    /** Sets the substitute for missing nodes. Called at startup only. */
+    public void onMissing(Substitute substitute) {
+        onMissing = substitute;
+    }
+
+    /** Drops the substitute for the settings of an entity, unless stored ones have replaced it. */
+    public void forget(ConfigEntity entity, Map<String, String> substitute) {
+        if (substitute.equals(stored.get(entity))) {
+            apply(entity, Optional.empty());
+        }
+    }
+
+    /** Whether the store has a node for an entity, with or without settings. Any thread. */
+    public boolean has(ConfigEntity entity) {
+        return stored.containsKey(entity);
     }
 
     /**
@@ -43,6 +70,10 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     /** Replaces the settings of an entity with those now stored. */
     @Override
     public void onConfig(ConfigEntity entity, Optional<Map<String, String>> config) {
+        apply(entity, config.or(() -> has(entity) ? onMissing.of(entity, of(entity)) : Optional.empty()));
+    }
+
+    private void apply(ConfigEntity entity, Optional<Map<String, String>> config) {
         if (config.equals(Optional.ofNullable(stored.get(entity)))) {
             return;
         }

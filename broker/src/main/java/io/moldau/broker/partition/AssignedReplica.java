@@ -10,16 +10,11 @@ import org.jspecify.annotations.Nullable;
 record AssignedReplica(TopicPartition partition, Uuid topicId, ReplicaStatus replica, PartitionState state) {
 
     /**
-     * What becomes of a log of this name with another topic id; null if it must stay in place. Such a log usually
-     * belongs to an earlier topic that was deleted without this broker, but ids may also differ by mistake
-     * (KAFKA-12835). So only a new replica, which cannot lose records, deletes it. The controller calls a replica new
-     * only once, and the broker may miss that: a follower outside the ISR keeps the files and copies the leader's log.
+     * Whether an empty log may take the place of another topic's. Ids may also differ by mistake (KAFKA-12835), so a
+     * replica that may be asked to lead keeps its log in place, and takes no role. The controller calls a replica new
+     * only once, and the broker may miss that: a follower outside the ISR copies the leader's log.
      */
-    @Nullable
-    Disposal disposalOfOtherTopic() {
-        if (replica == ReplicaStatus.NEW) {
-            return Disposal.DELETE;
-        }
-        return replica == ReplicaStatus.BEHIND && state.leader() >= 0 ? Disposal.KEEP_AS_STRAY : null;
+    boolean mayReplaceOtherTopic() {
+        return replica == ReplicaStatus.NEW || replica == ReplicaStatus.BEHIND;
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import java.util.function.Consumer;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
@@ -21,7 +22,8 @@ import org.slf4j.event.Level;
  * Makes a follower's log equal to its leader's. Owned by the partition's loop.
  *
  * <p>The log is truncated where the leader epochs of the two logs diverge, never at the high watermark: the follower's
- * high watermark is out of date, and records above it may be acknowledged (KIP-101).
+ * high watermark is out of date, and records above it may be acknowledged (KIP-101). Where {@link Proof} objects to a
+ * truncation, the replica sets its log aside and copies the leader's.
  */
 public final class FollowerLog {
 
@@ -43,7 +45,15 @@ public final class FollowerLog {
     /** From the leader's last response. */
     private long leaderHighWatermark;
 
-    FollowerLog(Log log, PartitionPorts ports, Runnable onVisible) {
+    /** Receives the reason why this log cannot become the leader's; the log is unchanged. */
+    private final Consumer<String> onDiverged;
+
+    /** The end of the records that the log had when it was opened; 0 once it agrees with a leader's. */
+    private long uncomparedEnd;
+
+    FollowerLog(Log log, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
+        this.onDiverged = onDiverged;
+        this.uncomparedEnd = log.endOffset();
         this.log = log;
         this.ports = ports;
         this.metrics = ports.metrics().total();
@@ -111,6 +121,7 @@ public final class FollowerLog {
             truncateTo(commonEnd(diverging));
             return;
         }
+        uncomparedEnd = 0;
         append(result.records(), leaderEpoch);
         adoptBounds(result);
     }
@@ -188,15 +199,19 @@ public final class FollowerLog {
 
     /** Removes the records from {@code offset} on, where the leader's log ends or diverges. */
     public void truncateTo(long offset) {
-        truncate(() -> log.truncateTo(offset, nowMs()));
+        truncate(Proof.againstTruncation(log, offset, uncomparedEnd), () -> log.truncateTo(offset, nowMs()));
     }
 
     /** Removes all records and continues at {@code offset}, the start of the leader's log. */
     public void restartAt(long offset) {
-        truncate(() -> log.truncateFullyAndStartAt(offset, nowMs()));
+        truncate(Proof.againstRestart(log), () -> log.truncateFullyAndStartAt(offset, nowMs()));
     }
 
-    private void truncate(Runnable truncation) {
+    private void truncate(@Nullable String objection, Runnable truncation) {
+        if (objection != null) {
+            onDiverged.accept(objection);
+            return;
+        }
         long end = log.endOffset();
         long highWatermark = log.highWatermark();
         truncation.run();

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import java.util.function.Consumer;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Role.Follower;
 import io.moldau.broker.partition.Role.Unassigned;
@@ -40,7 +41,11 @@ public final class Partition {
     /** Present while this replica leads. */
     private @Nullable LeaderState leadership;
 
-    Partition(Log log, PartitionPorts ports) {
+    /** The state that the controller assigned last, while this replica follows. */
+    private @Nullable PartitionState followed;
+
+    /** @param onDiverged receives this replica when it has stopped following, and needs an empty log */
+    Partition(Log log, PartitionPorts ports, Consumer<Divergence> onDiverged) {
         this.ports = ports;
         this.log = log;
         this.parked = new ParkedRequests(log, ports.loop());
@@ -51,7 +56,7 @@ public final class Partition {
                 () -> requireLeader(UNKNOWN_EPOCH),
                 () -> ports.onParked().accept(this));
         this.reads = new Reads(log, this::role, this::requireLeader, ports.clock());
-        this.followerLog = new FollowerLog(log, ports, parked::wakeConsumers);
+        this.followerLog = new FollowerLog(log, ports, parked::wakeConsumers, reason -> diverge(reason, onDiverged));
         log.onFlushed(parked.acknowledgements()::flushed);
         log.onStart(parked::changed);
     }
@@ -147,6 +152,7 @@ public final class Partition {
             } else {
                 becomeFollower(assigned);
             }
+            log.hold(false);
             return ErrorCode.NONE;
         } catch (ApiException e) {
             return e.error();
@@ -177,6 +183,7 @@ public final class Partition {
     private void becomeFollower(PartitionState assigned) {
         leaveRole();
         role = assigned.asFollower();
+        followed = assigned;
         LOG.info(
                 "{}: becomes follower of leader {}, high watermark {}",
                 ports.position(log, assigned.leaderEpoch()),
@@ -190,6 +197,18 @@ public final class Partition {
         ports.observer().onRole(this);
     }
 
+    /** In a task of its own: the fetcher is in the middle of a response. */
+    @SuppressWarnings("ReferenceEquality") // the same assignment, not an equal one
+    private void diverge(String reason, Consumer<Divergence> onDiverged) {
+        PartitionState state = followed;
+        ports.loop().execute(() -> {
+            if (state != null && state == followed) {
+                becomeUnassigned();
+                onDiverged.accept(new Divergence(this, state, reason));
+            }
+        });
+    }
+
     /** Stops being a replica. Waiting requests fail, and their clients look for another broker. */
     void becomeUnassigned() {
         leaveRole();
@@ -200,6 +219,7 @@ public final class Partition {
 
     private void leaveRole() {
         role = role();
+        followed = null;
         if (leadership != null) {
             leadership.end();
             leadership = null;

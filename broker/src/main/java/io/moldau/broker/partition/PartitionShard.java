@@ -136,10 +136,11 @@ public final class PartitionShard {
         }
     }
 
-    /** Adds the partition of a log that is not in this shard yet. */
-    Partition host(Log log) {
+    /** Adds the partition of a log that is not in this shard yet. It removes no record until it has a role. */
+    Partition host(Log log, Consumer<Divergence> onDiverged) {
+        log.hold(true);
         ports.metrics().add(log.partition());
-        Partition partition = new Partition(log, ports);
+        Partition partition = new Partition(log, ports, onDiverged);
         partitions.put(partition.id(), partition);
         return partition;
     }

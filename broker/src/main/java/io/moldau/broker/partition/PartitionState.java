@@ -41,7 +41,10 @@ public record PartitionState(
         } else if (adding.contains(brokerId)) {
             return ReplicaStatus.NEW;
         }
-        return leader < 0 && replicas.size() > 1 ? ReplicaStatus.WITHOUT_LEADER : ReplicaStatus.BEHIND;
+        if (leader >= 0) {
+            return ReplicaStatus.BEHIND;
+        }
+        return replicas.size() > 1 ? ReplicaStatus.WITHOUT_LEADER : ReplicaStatus.ALONE;
     }
 
     Leader asLeader() {

@@ -74,10 +74,6 @@ final class ReplicaResponses {
         return DescribeLogEndsResponse.builder().topics(topics).build();
     }
 
-    static LogEndPartitionResult logEnd(int partition, @Nullable Partition replica) {
-        return logEnd(partition, replica, true);
-    }
-
     /**
      * Where the log of one replica ends, and of which topic it is. On the partition's loop.
      *

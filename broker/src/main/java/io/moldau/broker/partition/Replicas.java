@@ -1,5 +1,15 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.log.directory.PartitionDirectory;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.protocol.runtime.Alarms;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Objects;
+import java.util.Map;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.LogStore;
@@ -36,7 +46,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the controller's requests about this broker's replicas: creates them, changes their roles, removes them.
- * Owned by the loop of the {@link LogStore}; a replica itself changes on the loop of its shard.
+ * Owned by the loop of the {@link LogStore}; a replica itself changes on the loop of its shard. The requests take
+ * turns, and {@link Proof} decides about each log that is given up.
  */
 public final class Replicas {
 
@@ -48,22 +59,41 @@ public final class Replicas {
      */
     private static final int UNCHECKED_EPOCH = -1;
 
-    /** @param disposal null if the log stays */
-    private record Removed(
-            TopicPartition partition,
-            int leaderEpoch,
-            @Nullable Disposal disposal) {}
+    /** The controller's order to stop a replica, and perhaps to delete it. */
+    private record Stop(TopicPartition partition, int leaderEpoch, boolean delete) {
+
+        /** Without an epoch, nothing in the order shows that it is not a late one. */
+        boolean needsFacts() {
+            return delete || leaderEpoch <= UNCHECKED_EPOCH;
+        }
+    }
 
     private final LogStore store;
     private final Partitions partitions;
     private final BiConsumer<String, Consumer<TopicConfig>> topicConfigs;
     private final Function<String, TopicConfig> currentConfigs;
+    private final TopicFacts.Source facts;
+    private final Runnable onLogAhead;
     private final Loop loop;
+    private final RefusedReplicas ofOtherTopics;
+    private final RefusedReplicas ahead;
+    private final RefusedReplicas withoutLog;
+
+    /** The changes that wait for the one under way; each runs its argument when it ends. */
+    private final Queue<Consumer<Runnable>> turns = new ArrayDeque<>();
+
+    private boolean busy;
+
+    /** The followers that wait for an empty log; at most one entry for each. */
+    private final List<Divergence> diverged = new ArrayList<>();
+
+    private boolean stopped;
 
     /**
      * @param topicConfigs reads the configuration of a topic that is new on this broker; is called, and answers, on
      *     {@code loop}
      * @param currentConfigs returns the configuration of a topic as it is known now; called on {@code loop}
+     * @param onLogAhead runs on {@code loop} when a log shows that the metadata store has gone back in time
      * @param loop the store's loop
      */
     public Replicas(
@@ -71,7 +101,27 @@ public final class Replicas {
             Partitions partitions,
             BiConsumer<String, Consumer<TopicConfig>> topicConfigs,
             Function<String, TopicConfig> currentConfigs,
+            TopicFacts.Source facts,
+            Runnable onLogAhead,
+            Alarms alarms,
             Loop loop) {
+        this.facts = facts;
+        this.onLogAhead = onLogAhead;
+        this.ofOtherTopics = new RefusedReplicas(
+                alarms,
+                "log-of-other-topic",
+                "%s: not served, because the log has another topic id than the cluster's topic",
+                "moldau log strays shows these logs; adopt or discard each.");
+        this.ahead = new RefusedReplicas(
+                alarms,
+                "log-ahead-of-store",
+                "%s: not served, because the log has a later leader epoch than the metadata store",
+                "The leader lacks records of these logs. Stop the brokers and run moldau recover.");
+        this.withoutLog = new RefusedReplicas(
+                alarms,
+                "log-missing",
+                "%s: not served, because the log may be in a directory that is offline, unmounted or missing from log.dirs",
+                "Bring the directory back and restart the broker; server.log names it, and says how to go on without it.");
         this.store = store;
         this.partitions = partitions;
         this.topicConfigs = topicConfigs;
@@ -84,7 +134,45 @@ public final class Replicas {
         loop.assertOnLoop();
         for (Log log : store.logs()) {
             PartitionShard shard = partitions.shardOf(log.partition());
-            shard.loop().execute(() -> shard.host(log));
+            shard.loop().execute(() -> hosted(shard, log));
+        }
+    }
+
+    private Partition hosted(PartitionShard shard, Log log) {
+        Partition partition = shard.find(log.partition());
+        return partition != null ? partition : shard.host(log, found -> loop.execute(() -> onDiverged(found)));
+    }
+
+    private void inTurn(Consumer<Runnable> change) {
+        loop.assertOnLoop();
+        turns.add(change);
+        nextTurn();
+    }
+
+    /** @param done receives the change's result when the next change may begin */
+    private <T> void inTurn(Consumer<Consumer<T>> change, Consumer<T> done) {
+        inTurn(end -> change.accept(result -> loop.run(() -> {
+            end.run();
+            done.accept(result);
+        })));
+    }
+
+    private void nextTurn() {
+        if (busy || turns.isEmpty()) {
+            return;
+        }
+        busy = true;
+        Runnable end = () -> {
+            busy = false;
+            if (!turns.isEmpty()) {
+                loop.execute(this::nextTurn);
+            }
+        };
+        try {
+            turns.remove().accept(end);
+        } catch (RuntimeException e) {
+            end.run();
+            throw e;
         }
     }
 
@@ -119,6 +207,7 @@ public final class Replicas {
      * @param done runs on this loop
      */
     public void shutDown(Runnable done) {
+        stopped = true;
         List<PartitionShard> shards = partitions.shards();
         Gather.each(
                 loop,
@@ -166,10 +255,8 @@ public final class Replicas {
                         assignment));
             }
         }
-        Gather.each(
-                loop,
-                assigned,
-                this::assign,
+        inTurn(
+                done -> Gather.each(loop, assigned, this::assign, errors -> replaceOtherTopics(assigned, errors, done)),
                 (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.leaderAndIsr(request, errors)));
     }
 
@@ -187,6 +274,7 @@ public final class Replicas {
         topicConfigs.accept(
                 partition.topic(),
                 config -> store.create(partition, assigned.topicId(), config, assigned.replica(), (log, error) -> {
+                    withoutLog.set(partition, error instanceof ApiException);
                     if (log != null) {
                         applyMissedConfig(log, config);
                         apply(log, assigned, done);
@@ -208,39 +296,132 @@ public final class Replicas {
         PartitionShard shard = partitions.shardOf(log.partition());
         shard.loop().execute(() -> {
             ErrorCode error = apply(shard, log, assigned);
-            if (error == ErrorCode.INCONSISTENT_TOPIC_ID && assigned.disposalOfOtherTopic() != null) {
-                replace(assigned, done);
-            } else {
+            boolean isAhead = error == ErrorCode.STALE_CONTROLLER_EPOCH && isAhead(shard, log, assigned);
+            loop.run(() -> {
+                ofOtherTopics.set(log.partition(), false);
+                ahead.set(log.partition(), isAhead);
+                if (isAhead || error == ErrorCode.FENCED_LEADER_EPOCH) {
+                    onLogAhead.run();
+                }
                 done.accept(error);
-            }
+            });
         });
     }
 
-    /** Replaces the log of an earlier topic of the same name with an empty one. */
-    private void replace(AssignedReplica assigned, Consumer<ErrorCode> done) {
-        LOG.info("{}: replaces the log of an earlier topic of this name", assigned.partition());
-        remove(new Removed(assigned.partition(), UNCHECKED_EPOCH, assigned.disposalOfOtherTopic()), deleted -> {
-            if (deleted == ErrorCode.NONE) {
-                create(assigned, done);
-            } else {
-                done.accept(deleted);
-            }
-        });
-    }
-
-    private static ErrorCode apply(PartitionShard shard, Log log, AssignedReplica assigned) {
+    private ErrorCode apply(PartitionShard shard, Log log, AssignedReplica assigned) {
         if (!log.dir().isOnline()) {
             return refuseOffline(shard.find(log.partition()), assigned.state());
+        } else if (Proof.isOfOtherTopic(log, assigned)) {
+            return ErrorCode.INCONSISTENT_TOPIC_ID;
         }
-        if (!assigned.topicId().equals(Uuid.ZERO)) {
-            if (log.topicId() == null) {
-                log.assignTopicId(assigned.topicId());
-            } else if (!assigned.topicId().equals(log.topicId())) {
-                return ErrorCode.INCONSISTENT_TOPIC_ID;
+        if (log.topicId() == null && !assigned.topicId().equals(Uuid.ZERO)) {
+            log.assignTopicId(assigned.topicId());
+        }
+        return isAhead(shard, log, assigned)
+                ? ErrorCode.STALE_CONTROLLER_EPOCH
+                : hosted(shard, log).apply(assigned.state());
+    }
+
+    /**
+     * A leader asks the controller for a higher epoch instead. A replica that has had a later role only receives a late
+     * request.
+     */
+    private boolean isAhead(PartitionShard shard, Log log, AssignedReplica assigned) {
+        return assigned.state().leader() != partitions.brokerId()
+                && Proof.isAhead(log, assigned.state())
+                && hosted(shard, log).role().leaderEpoch() < assigned.state().leaderEpoch();
+    }
+
+    /** Gives empty logs to the replicas that have found another topic's, if the store confirms their topic. */
+    private void replaceOtherTopics(
+            List<AssignedReplica> assigned, List<ErrorCode> errors, Consumer<List<ErrorCode>> done) {
+        List<Integer> indexes = IntStream.range(0, assigned.size()).boxed().toList();
+        withFacts(
+                indexes.stream()
+                        .filter(i -> errors.get(i) == ErrorCode.INCONSISTENT_TOPIC_ID)
+                        .map(i -> assigned.get(i).partition()),
+                topics -> Gather.each(
+                        loop,
+                        indexes,
+                        (Integer i, Consumer<ErrorCode> result) -> {
+                            if (errors.get(i) == ErrorCode.INCONSISTENT_TOPIC_ID) {
+                                replaceOtherTopic(assigned.get(i), topics, result);
+                            } else {
+                                result.accept(errors.get(i));
+                            }
+                        },
+                        done));
+    }
+
+    private void replaceOtherTopic(AssignedReplica assigned, Map<String, TopicFacts> topics, Consumer<ErrorCode> done) {
+        TopicPartition partition = assigned.partition();
+        Log log = store.find(partition);
+        boolean isCurrent = assigned.topicId().equals(factsOf(partition, topics).id());
+        if (log == null || !isCurrent) {
+            done.accept(ErrorCode.INCONSISTENT_TOPIC_ID);
+        } else if (assigned.mayReplaceOtherTopic()) {
+            replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
+        } else {
+            ofOtherTopics.set(partition, true);
+            PartitionShard shard = partitions.shardOf(partition);
+            shard.loop().execute(() -> {
+                // The settings under this name are the other topic's.
+                log.hold(true);
+                done.accept(ErrorCode.INCONSISTENT_TOPIC_ID);
+            });
+        }
+    }
+
+    private void withFacts(Stream<TopicPartition> concerned, Consumer<Map<String, TopicFacts>> action) {
+        List<String> topics = concerned.map(TopicPartition::topic).distinct().toList();
+        if (topics.isEmpty()) {
+            action.accept(Map.of());
+        } else {
+            facts.read(topics, action);
+        }
+    }
+
+    private static TopicFacts factsOf(TopicPartition partition, Map<String, TopicFacts> topics) {
+        return Objects.requireNonNull(topics.get(partition.topic()));
+    }
+
+    /** Replaces a replica's log with an empty one. */
+    private void replace(AssignedReplica assigned, Supplier<Disposal> disposal, Consumer<ErrorCode> done) {
+        remove(assigned.partition(), UNCHECKED_EPOCH, disposal, removed -> {
+            if (removed == ErrorCode.NONE && !stopped) {
+                create(assigned, done);
+            } else {
+                done.accept(removed);
             }
+        });
+    }
+
+    private void onDiverged(Divergence divergence) {
+        diverged.add(divergence);
+        if (diverged.size() == 1) {
+            inTurn(end -> {
+                List<Divergence> all = List.copyOf(diverged);
+                diverged.clear();
+                Gather.each(loop, all, this::copyAgain, (List<ErrorCode> errors) -> end.run());
+            });
         }
-        Partition partition = shard.find(log.partition());
-        return (partition == null ? shard.host(log) : partition).apply(assigned.state());
+    }
+
+    /** Does nothing if the controller has given the replica another role since: the next leader may have the records. */
+    private void copyAgain(Divergence divergence, Consumer<ErrorCode> done) {
+        Partition replica = divergence.replica();
+        PartitionShard shard = partitions.shardOf(replica.id());
+        shard.loop().execute(() -> {
+            if (shard.find(replica.id()) != replica
+                    || replica.role().leaderEpoch() != divergence.state().leaderEpoch()) {
+                done.accept(ErrorCode.NONE);
+                return;
+            }
+            Uuid topicId = Objects.requireNonNullElse(replica.log().topicId(), Uuid.ZERO);
+            // As new: the log is not in a directory that is away.
+            var assigned = new AssignedReplica(replica.id(), topicId, ReplicaStatus.NEW, divergence.state());
+            replace(assigned, () -> Disposal.setAside(divergence.reason()), done);
+        });
     }
 
     /** Tells the controller that this replica is offline. If it led before, another replica leads now. */
@@ -253,54 +434,137 @@ public final class Replicas {
 
     /**
      * Applies StopReplica of a valid controller: the replicas stop serving, and with {@code deletePartition} their logs
-     * are deleted.
+     * are deleted or set aside.
      *
      * @param reply receives the response on this loop, when a partition of the same name could be created again
      */
     public void stop(StopReplicaRequest request, Consumer<StopReplicaResponse> reply) {
-        List<Removed> removed = new ArrayList<>();
+        List<Stop> stops = new ArrayList<>();
         for (StopReplicaTopicState topic : request.topicStates()) {
             for (StopReplicaPartitionState state : topic.partitionStates()) {
-                removed.add(new Removed(
+                stops.add(new Stop(
                         new TopicPartition(topic.topicName(), state.partitionIndex()),
                         state.leaderEpoch(),
-                        state.deletePartition() ? Disposal.DELETE : null));
+                        state.deletePartition()));
             }
         }
-        Gather.each(
-                loop,
-                removed,
-                this::remove,
-                (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.stopReplica(
-                        removed.stream().map(Removed::partition).toList(), errors)));
+        stop(
+                stops,
+                errors -> reply.accept(ReplicaResponses.stopReplica(
+                        stops.stream().map(Stop::partition).toList(), errors)));
+    }
+
+    private void stop(List<Stop> stops, Consumer<List<ErrorCode>> done) {
+        inTurn(
+                stoppedAll -> withFacts(
+                        stops.stream().filter(Stop::needsFacts).map(Stop::partition),
+                        topics -> Gather.each(loop, stops, (stop, result) -> stop(stop, topics, result), stoppedAll)),
+                done);
+    }
+
+    private void stop(Stop stop, Map<String, TopicFacts> topics, Consumer<ErrorCode> done) {
+        TopicPartition partition = stop.partition();
+        if (stop.needsFacts()
+                && Proof.isWanted(factsOf(partition, topics), partition.partition(), partitions.brokerId())) {
+            LOG.warn("{}: ignores an order to remove the replica, which the metadata store still has", partition);
+            done.accept(ErrorCode.FENCED_LEADER_EPOCH);
+            return;
+        }
+        Log log = store.find(partition);
+        remove(
+                partition,
+                stop.leaderEpoch(),
+                stop.delete() ? () -> Proof.ofRemoval(log, factsOf(partition, topics), stop.leaderEpoch()) : null,
+                done);
     }
 
     /**
-     * Deletes replicas that were reassigned to other brokers while this one was down, when StopReplica could not reach
+     * Removes replicas that were reassigned to other brokers while this one was down, when StopReplica could not reach
      * it. Keeps a replica as long as no other broker leads the partition, since it may be the last copy.
      *
      * @param request one that was applied, and is newer than the roles of the replicas that it names
      * @param done runs on this loop, at once when there are none
      */
     public void deleteStrays(UpdateMetadataRequest request, int brokerId, Runnable done) {
-        List<Removed> strays = new ArrayList<>(0);
+        List<Stop> strays = new ArrayList<>(0);
         for (UpdateMetadataTopicState topic : request.topicStates()) {
             for (UpdateMetadataPartitionState state : topic.partitionStates()) {
                 TopicPartition partition = new TopicPartition(topic.topicName(), state.partitionIndex());
                 boolean othersLead = state.leader() >= 0 && state.leader() != brokerId;
                 if (othersLead && !state.replicas().contains(brokerId) && store.find(partition) != null) {
-                    strays.add(new Removed(partition, state.leaderEpoch(), Disposal.DELETE));
+                    strays.add(new Stop(partition, state.leaderEpoch(), true));
                 }
             }
         }
-        Gather.<Removed, ErrorCode>each(
-                loop,
-                strays,
-                (stray, removed) -> remove(stray, error -> {
-                    LOG.info("{}: reassigned to other brokers, deletes the log: {}", stray.partition(), error);
-                    removed.accept(error);
-                }),
-                all -> done.run());
+        if (strays.isEmpty()) {
+            done.run();
+        } else {
+            stop(strays, errors -> done.run());
+        }
+    }
+
+    /**
+     * Sets the log of a replica aside at an operator's request. The next LeaderAndIsr creates an empty one.
+     *
+     * @param reason a phrase for the operator
+     * @param done runs on this loop; receives NONE also if there is no log
+     */
+    public void setAside(TopicPartition partition, String reason, Consumer<ErrorCode> done) {
+        inTurn(removed -> remove(partition, UNCHECKED_EPOCH, () -> Disposal.setAside(reason), removed), done);
+    }
+
+    /**
+     * Makes a stray the log of a replica, and sets the present log aside. All its records count as acknowledged. The
+     * replica has no role until the next LeaderAndIsr.
+     *
+     * @param logDir as in {@code log.dirs}
+     * @param directory a stray that the caller has found there, or the directory of the present log
+     * @param topicId replaces the log's
+     * @param done runs on this loop
+     */
+    public void adopt(
+            TopicPartition partition, String logDir, String directory, Uuid topicId, Consumer<ErrorCode> done) {
+        LogDir dir = store.directories().stream()
+                .filter(each -> each.name().equals(logDir) && each.isOnline())
+                .findFirst()
+                .orElse(null);
+        Log present = store.find(partition);
+        if (dir == null) {
+            done.accept(ErrorCode.LOG_DIR_NOT_FOUND);
+        } else if (!directory.equals(PartitionDirectory.nameOf(partition))) {
+            // Outside the turn: recovery takes time, and the store keeps the order for this partition.
+            setAside(partition, "an operator adopted " + directory + " in its place", removed -> {
+                if (removed == ErrorCode.NONE) {
+                    TopicConfig config = currentConfigs.apply(partition.topic());
+                    store.adopt(partition, dir, directory, topicId, config, (log, error) -> {
+                        if (log != null) {
+                            applyMissedConfig(log, config);
+                        }
+                        onAdopted(log, topicId, done);
+                    });
+                } else {
+                    done.accept(removed);
+                }
+            });
+        } else {
+            inTurn(adopted -> onAdopted(present != null && present.dir() == dir ? present : null, topicId, adopted), done);
+        }
+    }
+
+    private void onAdopted(@Nullable Log log, Uuid topicId, Consumer<ErrorCode> done) {
+        if (log == null || !log.dir().isOnline() || store.find(log.partition()) != log) {
+            done.accept(ErrorCode.KAFKA_STORAGE_ERROR);
+            return;
+        }
+        PartitionShard shard = partitions.shardOf(log.partition());
+        shard.loop().execute(() -> {
+            // A new partition: the epochs of the former one may be another topic's.
+            shard.remove(hosted(shard, log));
+            hosted(shard, log);
+            log.assignTopicId(topicId);
+            log.setHighWatermark(log.endOffset());
+            loop.execute(() -> done.accept(ErrorCode.NONE));
+        });
     }
 
     /**
@@ -314,37 +578,45 @@ public final class Replicas {
                 .toList();
         Gather<LogEndPartitionResult> ends =
                 new Gather<>(loop, ids.size(), all -> reply.accept(ReplicaResponses.logEnds(request, all)));
+        boolean mayHideLogs = store.mayHideLogs();
         partitions.forEach(ids, (shard, index) -> {
             TopicPartition id = ids.get(index);
-            ends.put(index, ReplicaResponses.logEnd(id.partition(), shard.find(id)));
+            ends.put(index, ReplicaResponses.logEnd(id.partition(), shard.find(id), mayHideLogs));
         });
     }
 
-    private void remove(Removed removed, Consumer<ErrorCode> done) {
-        PartitionShard shard = partitions.shardOf(removed.partition());
+    /**
+     * Any thread may call.
+     *
+     * @param disposal asked on the loop of the log; null if the log stays in use
+     * @param done runs on this loop
+     */
+    private void remove(
+            TopicPartition id, int leaderEpoch, @Nullable Supplier<Disposal> disposal, Consumer<ErrorCode> done) {
+        PartitionShard shard = partitions.shardOf(id);
         shard.loop().execute(() -> {
-            Partition partition = shard.find(removed.partition());
+            Partition partition = shard.find(id);
             if (partition != null
-                    && removed.leaderEpoch() > UNCHECKED_EPOCH
-                    && removed.leaderEpoch() < partition.role().leaderEpoch()) {
-                done.accept(ErrorCode.FENCED_LEADER_EPOCH);
-                return;
-            }
-            if (partition != null && removed.disposal() != null) {
-                shard.remove(partition);
-            } else if (partition != null) {
-                partition.becomeUnassigned();
-            }
-            loop.execute(() -> {
-                if (removed.disposal() != null) {
-                    store.delete(
-                            removed.partition(),
-                            removed.disposal(),
-                            error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
-                } else {
-                    done.accept(ErrorCode.NONE);
+                    && leaderEpoch > UNCHECKED_EPOCH
+                    && leaderEpoch < partition.role().leaderEpoch()) {
+                loop.execute(() -> done.accept(ErrorCode.FENCED_LEADER_EPOCH));
+            } else if (disposal == null) {
+                if (partition != null) {
+                    partition.becomeUnassigned();
                 }
-            });
+                loop.execute(() -> done.accept(ErrorCode.NONE));
+            } else {
+                if (partition != null) {
+                    shard.remove(partition);
+                }
+                Disposal verdict = disposal.get();
+                loop.execute(() -> dispose(id, verdict, done));
+            }
         });
+    }
+
+    private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
+        Stream.of(ofOtherTopics, ahead, withoutLog).forEach(refused -> refused.set(id, false));
+        store.delete(id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
     }
 }

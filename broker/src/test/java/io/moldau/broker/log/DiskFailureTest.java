@@ -354,8 +354,10 @@ class DiskFailureTest {
 
     @Test
     void ofTwoLogsOfAPartitionTheOneWrittenLastIsUsed() throws IOException {
-        for (MemoryDisk newer : List.of(disk, otherDisk)) {
-            MemoryDisk older = newer == disk ? otherDisk : disk;
+        for (int index = 0; index < 2; index++) {
+            List<MemoryDisk> disks = List.of(new MemoryDisk("first"), new MemoryDisk("second"));
+            MemoryDisk newer = disks.get(index);
+            MemoryDisk older = disks.get(1 - index);
             for (MemoryDisk one : List.of(older, newer)) {
                 one.setTimeMs(one == newer ? 2_000 : 1_000);
                 var alone = new LogFixture(one);
@@ -363,9 +365,10 @@ class DiskFailureTest {
                 alone.append(alone.log(), Batches.of(1, 1));
                 alone.close();
             }
-            var both = new LogFixture(disk, otherDisk);
+            var both = new LogFixture(disks.get(0), disks.get(1));
             both.open();
             assertThat(both.log().dir().name()).isEqualTo(newer.name());
+            assertThat(older.paths()).anyMatch(path -> path.endsWith("-stray/00000000000000000000.log"));
             both.close();
         }
     }

@@ -1,5 +1,9 @@
 package io.moldau.broker.partition;
 
+import io.moldau.controller.cluster.Assignment;
+import io.moldau.controller.store.TopicNode;
+import java.util.stream.Collectors;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogServices;
@@ -84,6 +88,16 @@ public final class PartitionFixture {
     final Map<String, String> topicKeys = new HashMap<>();
     final Set<TopicPartition> redirect = new HashSet<>();
     private final List<ManualLoop> loops = new ArrayList<>();
+    final Alarms alarms = new Alarms();
+
+    /** What the metadata store says of every topic; null for what the last request implies. */
+    @Nullable
+    TopicFacts stored;
+
+    /** How often a log has shown that the store has gone back in time. */
+    int logsAhead;
+
+    private TopicFacts implied = new TopicFacts(null, false);
     private Partitions partitions;
     private LogStore store;
     private Replicas replicas;
@@ -152,7 +166,15 @@ public final class PartitionFixture {
 
     private Replicas newReplicas() {
         return new Replicas(
-                store, partitions, (topic, read) -> read.accept(topicConfig()), topic -> topicConfig(), controllerLoop);
+                store, partitions, (topic, read) -> read.accept(topicConfig()), topic -> topicConfig(),
+                (topics, done) -> done.accept(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> stored == null ? implied : stored))),
+                () -> logsAhead++, alarms, controllerLoop);
+    }
+
+    /** A topic whose two partitions have these replicas. */
+    static TopicFacts facts(@Nullable Uuid id, List<Integer> replicas, boolean deleting) {
+        Assignment assignment = Assignment.of(replicas);
+        return new TopicFacts(new TopicNode(id, Map.of(0, assignment, 1, assignment)), deleting);
     }
 
     private void open() {
@@ -253,6 +275,7 @@ public final class PartitionFixture {
     }
 
     ErrorCode follow(TopicPartition id, Uuid topicId, LeaderAndIsrPartitionState state) {
+        implied = facts(topicId, state.replicas(), false);
         List<LeaderAndIsrResponse> responses = new ArrayList<>();
         controllerLoop.execute(() -> replicas.applyLeaderAndIsr(
                 LeaderAndIsrRequest.builder()
@@ -273,6 +296,7 @@ public final class PartitionFixture {
                 .isr(all)
                 .replicas(all)
                 .build();
+        implied = facts(TOPIC_ID, all, false);
         boolean[] done = new boolean[1];
         controllerLoop.execute(() -> replicas.deleteStrays(
                 UpdateMetadataRequest.builder()
@@ -288,6 +312,7 @@ public final class PartitionFixture {
 
     /** Sends StopReplica for one partition. */
     public ErrorCode stop(TopicPartition id, int epoch, boolean delete) {
+        implied = facts(TOPIC_ID, List.of(brokerId + 1), epoch < 0);
         List<StopReplicaResponse> responses = new ArrayList<>();
         controllerLoop.execute(() -> replicas.stop(
                 StopReplicaRequest.builder()

@@ -153,7 +153,7 @@ class ReplicasTest {
                                                 .build(),
                                         LogEndPartitionResult.builder()
                                                 .partition(1)
-                                                .errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code())
+                                                .errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
                                                 .build()),
                                 Uuid.ZERO)))
                         .build());

@@ -334,6 +334,7 @@ class ReplicaFetcherTest {
      */
     @Test
     void aReplicaFetchesNothingWhileItsTruncationIsWritten() {
+        follower.with("unclean.leader.election.enable", true); // the leader lacks a record below the high watermark
         follow(ZERO, TOPIC_ID, 1);
         answer(SESSION, records(ZERO, 0, 1, 1));
         answer(SESSION, records(ZERO, 1, 1, 1));

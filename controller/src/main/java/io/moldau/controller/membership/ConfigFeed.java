@@ -1,5 +1,6 @@
 package io.moldau.controller.membership;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.ConfigChangeNode;
@@ -135,8 +136,13 @@ public final class ConfigFeed implements Feed {
     }
 
     private void notify(ConfigEntity entity, Optional<StoredNode> node) {
+        boolean isFirst = !known.contains(entity);
         if (node.isPresent()) {
             known.add(entity);
+        } else if (entity.kind() == ConfigEntity.Kind.BROKERS && !isFirst) {
+            // No tool deletes such a node, and retention may depend on it.
+            LOG.warn("keeps the previous settings of {}: their node is missing", entity.path());
+            return;
         } else {
             known.remove(entity);
         }
@@ -144,6 +150,9 @@ public final class ConfigFeed implements Feed {
             listener.onConfig(entity, node.map(n -> ConfigNode.decode(entity.path(), n.data())));
         } catch (MalformedNodeException e) {
             LOG.error("keeps the previous settings: {}", e.getMessage());
+            if (isFirst && entity.kind() == ConfigEntity.Kind.TOPICS) {
+                listener.onConfig(entity, Optional.of(Map.of(TopicConfig.UNCONFIRMED, "true")));
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.log.checkpoint;
 
+import java.util.TreeSet;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.FileNotFoundException;
@@ -81,6 +82,11 @@ public final class OffsetCheckpoint {
     /** The offset of a partition, or {@code missing}. Any thread. */
     public long get(TopicPartition partition, long missing) {
         return offsets.getOrDefault(partition, missing);
+    }
+
+    /** A copy of the partitions that have an entry. */
+    public Set<TopicPartition> partitions() {
+        return new TreeSet<>(offsets.keySet());
     }
 
     /** Sets the offset of a partition. Any thread. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param count the broker's count of changes; the broker writes it to the store first, so a store with a lower count
  *     has gone back in time
- * @param settings the paths of the nodes with settings for this broker: no tool deletes them
+ * @param settings the paths of the nodes that have settings of this broker or of a topic
  */
 public record WitnessFile(long count, List<String> settings) {
 

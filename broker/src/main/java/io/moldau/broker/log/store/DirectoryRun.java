@@ -1,5 +1,6 @@
 package io.moldau.broker.log.store;
 
+import java.util.Set;
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
@@ -75,7 +76,7 @@ final class DirectoryRun {
             }
             if (last.endOfLastRun(bootId) == LastShutdown.CRASHED) {
                 dir.markLostWrites();
-            } else {
+            } else if (!dir.hasLostWrites()) {
                 ShutdownMarker.start(disk, bootId);
             }
             started = true;
@@ -99,7 +100,9 @@ final class DirectoryRun {
     /** Deletes the partition directories marked for deletion, and returns the others. */
     private static List<TopicPartition> clear(LogDir dir) throws IOException {
         var partitions = new ArrayList<TopicPartition>();
-        for (String name : dir.disk().list("")) {
+        List<String> names = dir.disk().list("");
+        noteVanishedLogs(dir, names);
+        for (String name : names) {
             if (!dir.disk().isDirectory(name)) {
                 continue;
             }
@@ -109,12 +112,38 @@ final class DirectoryRun {
                 deleteTree(dir.disk(), name);
             } else if (partition != null) {
                 partitions.add(partition);
+            } else if (name.endsWith("-stray")) {
+                LOG.warn("{} in {} is a log that was set aside: see moldau log strays", name, dir);
             } else {
                 LOG.warn("Ignoring {} in {}: no partition in use has such a name", name, dir);
             }
         }
         dir.retain(new HashSet<>(partitions));
         return partitions;
+    }
+
+    /**
+     * A log that the checkpoints list, and that no broker has renamed for deletion, was removed by hand. The controller
+     * must not count on that replica; the mark is durable before the entries are dropped.
+     */
+    private static void noteVanishedLogs(LogDir dir, List<String> names) throws IOException {
+        Set<TopicPartition> vanished = dir.highWatermarks().partitions();
+        vanished.addAll(dir.recoveryPoints().partitions());
+        for (String name : names) {
+            boolean deleted = PartitionDirectory.isDeleted(name);
+            TopicPartition present = PartitionDirectory.parse(deleted ? name.substring(0, name.lastIndexOf('.')) : name);
+            if (present != null) {
+                vanished.remove(present);
+            }
+        }
+        if (!vanished.isEmpty()) {
+            LOG.warn(
+                    "{} logs have vanished from {}, such as {}: the replicas of this broker may lack records",
+                    vanished.size(),
+                    dir,
+                    vanished.iterator().next());
+            dir.markLostWrites();
+        }
     }
 
     /**
@@ -201,6 +230,17 @@ final class DirectoryRun {
             ShutdownMarker.stopCleanly(dir.disk());
         }
         lock.close();
+    }
+
+    /** The next run reports lost writes, unless the controller learns of them before. */
+    void markLostWrites() {
+        try {
+            if (dir.isOnline()) {
+                dir.markLostWrites();
+            }
+        } catch (IOException e) {
+            dir.fail("marking lost writes", e);
+        }
     }
 
     /** The controller knows of lost writes: the next run need not report them. */

@@ -1,5 +1,6 @@
 package io.moldau.broker.log.store;
 
+import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.directory.PartitionDirectory;
@@ -40,28 +41,29 @@ final class LogDeletion {
     private record Request(
             TopicPartition partition,
             LogDir dir,
-            Disposal disposal,
+            @Nullable StrayNote note,
             String newName,
             long deleteDelayMs,
             Consumer<@Nullable Throwable> done) {}
 
     /**
-     * Deletes the log of a partition.
+     * Deletes the log of a partition, or sets it aside.
      *
+     * @param note stays with a log that is set aside; null to delete it
      * @param deleteDelayMs how long its files stay under another name, if they are to be deleted
      * @param done runs when a log of the same name may be created; receives the error, or null
      */
     void delete(
             TopicPartition partition,
             LogDir dir,
-            Disposal disposal,
+            @Nullable StrayNote note,
             long deleteDelayMs,
             Consumer<@Nullable Throwable> done) {
         dir.forget(partition);
-        String newName = disposal == Disposal.DELETE
+        String newName = note == null
                 ? PartitionDirectory.deletedName(partition, services.random())
                 : PartitionDirectory.strayName(partition, services.random());
-        queue.add(new Request(partition, dir, disposal, newName, deleteDelayMs, done));
+        queue.add(new Request(partition, dir, note, newName, deleteDelayMs, done));
         startTask();
     }
 
@@ -83,12 +85,13 @@ final class LogDeletion {
                 dir.fail("deleting " + batch.get(0).partition(), e);
             }
             batch.forEach(request -> {
-                if (error == null && request.disposal() == Disposal.KEEP_AS_STRAY) {
+                if (error == null && request.note() != null) {
                     LOG.warn(
-                            "{} in {} is renamed to {}; delete it unless you need its records",
+                            "{} in {} is set aside as {}: {}. See moldau log strays",
                             request.partition(),
                             dir,
-                            request.newName());
+                            request.newName(),
+                            request.note().reason());
                 } else if (error == null) {
                     LOG.info(
                             "{} in {} is deleted, its files in {} ms",
@@ -110,6 +113,11 @@ final class LogDeletion {
         }
         disk.syncDirectory("");
         dir.writeAll();
+        for (Request request : batch) {
+            if (request.note() != null) {
+                request.note().write(disk, request.newName());
+            }
+        }
         return batch.size();
     }
 

@@ -1,5 +1,8 @@
 package io.moldau.broker.log.store;
 
+import java.io.FileNotFoundException;
+import java.util.Objects;
+import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
@@ -68,6 +71,7 @@ public final class LogStore {
     private final PartitionQueues queues = new PartitionQueues();
 
     private final LogPlacement placement = new LogPlacement(runs);
+    private MissingDirectories missing = MissingDirectories.NONE;
     private final LogCreation creation;
     private final LogDeletion deletion;
     private final PeriodicTasks periodicTasks;
@@ -125,17 +129,25 @@ public final class LogStore {
             runs.addAll(opening.runs());
             unusable.addAll(opening.unusable());
             unopened.putAll(opening.unopened());
+            missing = opening.missing();
             failureAtStart = LogDir.firstFailure(directories());
             opening.logs().forEach(log -> {
                 logs.put(log.partition(), log);
                 placement.added(log.dir());
             });
-            if (report != null) {
-                periodicTasks.start();
-                cleaner.start();
-            }
-            done.accept(report, error);
+            Gather.each(loop, opening.duplicates(), this::setDuplicateAside, (List<Boolean> all) -> {
+                if (report != null) {
+                    periodicTasks.start();
+                    cleaner.start();
+                }
+                done.accept(report, error);
+            });
         });
+    }
+
+    private void setDuplicateAside(Log log, Consumer<Boolean> done) {
+        Log used = Objects.requireNonNull(logs.get(log.partition()));
+        dispose(log, Disposal.setAside("the partition has a later log in " + used.dir()), error -> done.accept(true));
     }
 
     /** The progress of {@link #open}; from any thread. */
@@ -209,6 +221,7 @@ public final class LogStore {
             creation.create(context, topicId, topicConfig, (log, error) -> {
                 if (log != null) {
                     logs.put(partition, log);
+                    dir.highWatermarks().set(partition, 0);
                     LOG.info("{} created in {}", partition, dir);
                 } else {
                     placement.removed(dir);
@@ -216,6 +229,15 @@ public final class LogStore {
                 finish(partition, done, log, error);
             });
         });
+    }
+
+    /** Whether a log that the store lacks may be in a directory that is offline, unmounted or no longer listed. */
+    public boolean mayHideLogs() {
+        loop.assertOnLoop();
+        return LogDir.firstFailure(directories()) != null
+                || !missing.isEmpty()
+                || !unopened.isEmpty()
+                || runs.stream().anyMatch(DirectoryRun::mayBeUnmounted);
     }
 
     /** Why the log of a partition must not be created, or null. */
@@ -228,9 +250,11 @@ public final class LogStore {
             return null;
         }
         LogDirFailure failure = LogDir.firstFailure(directories());
-        return failure == null
-                ? placement.refusal(replica)
-                : "it may be in a directory that is offline: " + failure.message();
+        if (failure != null) {
+            return "it may be in a directory that is offline: " + failure.message();
+        }
+        String forgotten = replica == ReplicaStatus.BEHIND ? null : missing.refusal();
+        return forgotten == null ? placement.refusal(replica) : forgotten;
     }
 
     private void finish(
@@ -270,15 +294,65 @@ public final class LogStore {
                 done.accept(error);
             };
             if (log == null) {
-                deletion.delete(partition, dir, disposal, 0, deleted);
+                deletion.delete(partition, dir, note(partition, 0, true, disposal), 0, deleted);
                 return;
             }
             placement.removed(dir);
-            loopOf(log)
-                    .execute(() -> log.abandon(() -> {
-                        long delayMs = log.config().segments().deleteDelayMs();
-                        loop.execute(() -> deletion.delete(partition, dir, disposal, delayMs, deleted));
-                    }));
+            dispose(log, disposal, deleted);
+        });
+    }
+
+    private void dispose(Log log, Disposal disposal, Consumer<@Nullable Throwable> done) {
+        loopOf(log).execute(() -> {
+            StrayNote note = log.sizeInBytes() == 0
+                    ? null
+                    : note(log.partition(), log.logStartOffset(), log.compaction().mayHaveGaps(), disposal);
+            long delayMs = log.config().segments().deleteDelayMs();
+            log.abandon(() -> loop.execute(() -> deletion.delete(log.partition(), log.dir(), note, delayMs, done)));
+        });
+    }
+
+    private @Nullable StrayNote note(TopicPartition partition, long start, boolean mayHaveGaps, Disposal disposal) {
+        String reason = disposal.strayReason();
+        return reason == null ? null : new StrayNote(partition, clock.wallMs(), start, mayHaveGaps, reason);
+    }
+
+    /**
+     * Makes a stray the log of a partition that has none, under the given topic id.
+     *
+     * @param stray the name of a directory in {@code dir}, which the caller has found there
+     * @param done receives the log, or the error
+     */
+    public void adopt(
+            TopicPartition partition,
+            LogDir dir,
+            String stray,
+            Uuid topicId,
+            TopicConfig topicConfig,
+            BiConsumer<@Nullable Log, @Nullable Throwable> done) {
+        loop.assertOnLoop();
+        queues.enqueue(partition, () -> {
+            if (logs.containsKey(partition) || unopened.containsKey(partition)) {
+                finish(partition, done, null, new ApiException(ErrorCode.INVALID_REQUEST, partition + " has a log"));
+                return;
+            }
+            var context = new LogContext(partition, dir, loopOf.apply(partition), services, clock);
+            Callable<Log> adoption = () -> StrayAdoption.adopt(context, stray, topicId, topicConfig);
+            services.background().run(adoption, loop, (log, error) -> {
+                if (log != null) {
+                    logs.put(partition, log);
+                    placement.added(dir);
+                    LOG.warn("{} in {} is the log of {} again", stray, dir, partition);
+                } else if (error instanceof FileNotFoundException) {
+                    dir.forget(partition);
+                } else if (error instanceof IOException e) {
+                    dir.fail("adopting " + stray, e);
+                } else {
+                    LOG.error("{} in {} cannot be opened", partition, dir, error);
+                    unopened.put(partition, dir);
+                }
+                finish(partition, done, log, error);
+            });
         });
     }
 
@@ -319,6 +393,16 @@ public final class LogStore {
     }
 
     /**
+     * Records on disk that the logs here may differ from what the controller assumes, as after a crash of the machine.
+     *
+     * @param done runs when that is durable
+     */
+    public void markLostWrites(Runnable done) {
+        loop.assertOnLoop();
+        forEachDirectory(DirectoryRun::markLostWrites, done);
+    }
+
+    /**
      * Call this when the controller knows that logs here may have lost writes. Until then every restart reports it
      * again, even after a clean shutdown.
      */
@@ -336,7 +420,11 @@ public final class LogStore {
         loop.assertOnLoop();
         periodicTasks.stop();
         cleaner.stop();
-        new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(DirectoryRun::end, done)).run();
+        Consumer<DirectoryRun> end = run -> {
+            missing.end(run.dir());
+            run.end();
+        };
+        new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(end, done)).run();
         logs.clear();
     }
 

@@ -12,5 +12,7 @@ public enum ReplicaStatus {
     IN_SYNC,
 
     /** No replica leads: an unclean election may choose this one, and the others would truncate their logs to match. */
-    WITHOUT_LEADER
+    WITHOUT_LEADER,
+    /** It is the only replica of a partition without a leader, so no other has the records. */
+    ALONE
 }

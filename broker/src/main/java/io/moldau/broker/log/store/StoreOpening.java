@@ -55,6 +55,8 @@ final class StoreOpening {
     private final Map<TopicPartition, Log> logs = new HashMap<>();
     private final Map<TopicPartition, LogDir> unopened = new HashMap<>();
 
+    private final List<Log> duplicates = new ArrayList<>();
+    private MissingDirectories missing = MissingDirectories.NONE;
     private final Map<DirectoryRun, Attempt> attempts = new LinkedHashMap<>();
 
     /** Loaders that still have logs to open. */
@@ -101,7 +103,16 @@ final class StoreOpening {
         return unopened;
     }
 
-    private record Claimed(List<DirectoryRun> runs, List<LogDir> unusable) {}
+    /** The open logs of partitions that have a later one in another directory. */
+    List<Log> duplicates() {
+        return duplicates;
+    }
+
+    MissingDirectories missing() {
+        return missing;
+    }
+
+    private record Claimed(List<DirectoryRun> runs, List<LogDir> unusable, MissingDirectories missing) {}
 
     void run(String bootId, BiConsumer<@Nullable StoreReport, @Nullable Throwable> done) {
         services.background().run(() -> claim(bootId), loop, (claimed, error) -> {
@@ -111,6 +122,7 @@ final class StoreOpening {
             }
             runs.addAll(claimed.runs());
             unusable.addAll(claimed.unusable());
+            missing = claimed.missing();
             busyLoaders = runs.size() * threadsPerDirectory;
             advanceTo(new OpeningProgress(
                     0, runs.stream().mapToInt(run -> run.partitions().size()).sum()));
@@ -149,7 +161,7 @@ final class StoreOpening {
             }
         });
         String result = logs.size() + " of " + progress.logs() + " logs are open";
-        if (logs.size() == progress.logs()) {
+        if (logs.size() + duplicates.size() == progress.logs()) {
             job.succeed(result);
         } else {
             job.fail(result);
@@ -157,7 +169,7 @@ final class StoreOpening {
     }
 
     private Claimed claim(String bootId) throws IOException {
-        var claimed = new Claimed(new ArrayList<>(), new ArrayList<>());
+        var claimed = new Claimed(new ArrayList<>(), new ArrayList<>(), MissingDirectories.NONE);
         IOException last = null;
         for (Disk disk : disks) {
             try {
@@ -181,7 +193,12 @@ final class StoreOpening {
         if (!claimed.runs().stream().allMatch(DirectoryRun::isUnused)) {
             claimed.runs().stream().filter(DirectoryRun::isUnused).forEach(DirectoryRun::markPossiblyUnmounted);
         }
-        return claimed;
+        MissingDirectories unlisted = MissingDirectories.find(
+                disks, claimed.runs().stream().map(DirectoryRun::dir).toList());
+        if (!unlisted.isEmpty()) {
+            claimed.runs().forEach(DirectoryRun::markLostWrites);
+        }
+        return new Claimed(claimed.runs(), claimed.unusable(), unlisted);
     }
 
     /**
@@ -247,22 +264,32 @@ final class StoreOpening {
         return loader.open(context, topicConfig.apply(partition), run.endOfLastRun());
     }
 
-    /**
-     * A log that was created again while its first directory was offline exists twice once that directory is back. The
-     * cluster has used the log that was written last.
-     */
+    /** A log that was created again while its first directory was away exists twice once that directory is back. */
     private void register(Log log) {
         Log other = logs.putIfAbsent(log.partition(), log);
-        if (other != null) {
-            Log newer = log.lastAppendMs() > other.lastAppendMs() ? log : other;
-            logs.put(log.partition(), newer);
-            LOG.error(
-                    "{} is in {} and in {}: using the log in {}, which was written last; delete the other",
-                    log.partition(),
-                    other.dir(),
-                    log.dir(),
-                    newer.dir());
+        if (other != null && isLater(log, other)) {
+            logs.put(log.partition(), log);
+            duplicates.add(other);
+        } else if (other != null) {
+            duplicates.add(log);
         }
+    }
+
+    /** By records, not by the times of files: an empty log may have been created last, and a copy has a new time. */
+    private static boolean isLater(Log log, Log other) {
+        if (log.endOffset() == 0 || other.endOffset() == 0) {
+            return log.endOffset() > other.endOffset();
+        } else if (log.topicId() != null && other.topicId() != null && !log.topicId().equals(other.topicId())) {
+            return log.lastAppendMs() > other.lastAppendMs(); // epochs of different topics say nothing
+        }
+        int epoch = log.epochs().epochFor(log.endOffset() - 1);
+        int otherEpoch = other.epochs().epochFor(other.endOffset() - 1);
+        if (epoch != otherEpoch && epoch >= 0 && otherEpoch >= 0) {
+            return epoch > otherEpoch;
+        }
+        return log.endOffset() == other.endOffset()
+                ? log.lastAppendMs() > other.lastAppendMs()
+                : log.endOffset() > other.endOffset();
     }
 
     private StoreReport report() {

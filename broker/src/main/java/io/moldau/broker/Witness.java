@@ -1,0 +1,301 @@
+package io.moldau.broker;
+
+import io.moldau.controller.store.StoreError;
+import io.moldau.controller.store.ProducerIdBlocks;
+import java.util.TreeSet;
+import java.util.Set;
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.WitnessFile;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.store.LogStore;
+import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.config.TopicConfig;
+import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.store.ConfigWriter;
+import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.StoreLayout;
+import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoredNode;
+import io.moldau.controller.store.VerifiedStore;
+import io.moldau.controller.store.WitnessNode;
+import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.runtime.Loop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that the metadata store or a log directory has gone back in time. The broker counts the changes of the
+ * cluster that it learns of, and writes each count to its {@link WitnessNode}, then to the {@link WitnessFile} of each
+ * directory. So the store's count is a directory's, or one more, unless one of them was restored. Epochs cannot show
+ * that: in a restored store they grow again while the broker is away. On the controller loop.
+ */
+final class Witness {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
+    private static final long RETRY_MS = 1_000;
+
+    private final int brokerId;
+    private final String clusterId;
+    private final BrokerPorts ports;
+    private final Loop loop;
+    private final VerifiedStore store;
+    private final UnconfirmedTopics topics;
+    private final LogStore logs;
+
+    /** The paths of the nodes with settings of this broker or of a topic. */
+    private final Set<String> settings = new TreeSet<>();
+
+    /** The highest count that the store had for certain. */
+    private long stored;
+
+    /** The count that the next change writes. */
+    private long next;
+
+    /** The version of the node after this broker's last write; empty if it has to be read. */
+    private Optional<Integer> version = Optional.empty();
+
+    private boolean counting;
+    private boolean writing;
+    private boolean changed;
+    private boolean distrusted;
+
+    Witness(
+            int brokerId,
+            String clusterId,
+            BrokerPorts ports,
+            VerifiedStore store,
+            StoredConfigs configs,
+            UnconfirmedTopics topics,
+            LogStore logs) {
+        this.brokerId = brokerId;
+        this.clusterId = clusterId;
+        this.ports = ports;
+        this.loop = ports.controllerLoop();
+        this.store = store;
+        this.topics = topics;
+        this.logs = logs;
+        store.expect(clusterId, brokerId, () -> stored);
+        configs.listen(this::onConfig);
+    }
+
+    private void onConfig(ConfigEntity entity, Optional<Map<String, String>> config) {
+        boolean isTopic = entity.kind() == ConfigEntity.Kind.TOPICS;
+        if (config.isEmpty()) {
+            settings.remove(StorePaths.config(entity));
+        } else if (isTopic || brokerEntities().contains(entity)) {
+            settings.add(StorePaths.config(entity));
+        }
+        count();
+    }
+
+    private List<ConfigEntity> brokerEntities() {
+        return List.of(ConfigEntity.defaultBroker(), ConfigEntity.broker(brokerId));
+    }
+
+    /**
+     * Compares the store with the log directories, which are open.
+     *
+     * @param wasMember whether the log directories named this cluster before this start
+     * @return whether the replicas may differ from what the store says of them; that is on disk by then
+     */
+    CompletableFuture<Boolean> compare(boolean wasMember) {
+        List<LogDir> directories = onlineDirectories();
+        return StartupSteps.inBackground(ports.background(), loop, () -> read(directories))
+                .thenCompose(files -> {
+                    CompletableFuture<Boolean> differs = new CompletableFuture<>();
+                    Runnable comparison = () -> readNode(() -> compare(files, differs::complete));
+                    if (wasMember || logs.logs().isEmpty()) {
+                        comparison.run();
+                    } else {
+                        // The logs may have the producer ids of a cluster whose metadata is lost.
+                        skipProducerIds(comparison);
+                    }
+                    return differs;
+                });
+    }
+
+    private void compare(List<WitnessFile> files, Consumer<Boolean> done) {
+        long onDisk = files.stream().mapToLong(WitnessFile::count).max().orElse(0);
+        next = Math.max(stored, onDisk) + 1;
+        if (stored < onDisk) {
+            distrust("it has count %d of this broker, whose disks have %d".formatted(stored, onDisk), done);
+            return;
+        }
+        Set<String> lost = new TreeSet<>();
+        files.stream().filter(file -> file.count() == onDisk).forEach(file -> lost.addAll(file.settings()));
+        lost.removeAll(settings);
+        // The retention of any topic may depend on the settings of its broker.
+        boolean ofAll = brokerEntities().stream().map(StorePaths::config).anyMatch(lost::contains);
+        topics.mark(topic -> ofAll || lost.contains(StorePaths.config(topic)), () -> compareDisks(files, done));
+    }
+
+    private void compareDisks(List<WitnessFile> files, Consumer<Boolean> done) {
+        if (files.stream().anyMatch(file -> file.count() + 1 < stored)) {
+            LOG.warn("a log directory is older than this broker's last run: restored, cloned, or not in use for a time");
+            logs.markLostWrites(() -> writeFiles(() -> done.accept(true)));
+        } else if (files.stream().anyMatch(file -> file.count() < stored)) {
+            // A second stop between the two writes would look like a restore.
+            writeFiles(() -> done.accept(false));
+        } else {
+            done.accept(false);
+        }
+    }
+
+    /** A log knows more than the store, which no count has shown: the disks come from Kafka or an earlier release. */
+    void onLogAhead() {
+        if (!distrusted) {
+            distrust("a log has a later leader epoch", differs -> {});
+        }
+    }
+
+    /** With lost writes the broker leaves every ISR at its registration, so that the controller compares the logs. */
+    private void distrust(String evidence, Consumer<Boolean> done) {
+        distrusted = true;
+        LOG.warn(
+                "the metadata store of cluster {} has gone back in time: {}. No record of this broker's topics is removed"
+                        + " until moldau recover confirm",
+                clusterId,
+                evidence);
+        logs.markLostWrites(() -> topics.mark(topic -> true, () -> skipProducerIds(() -> done.accept(true))));
+    }
+
+    private void skipProducerIds(Runnable done) {
+        new ProducerIdBlocks(store).skipUsed(brokerId, ports.clock().wallMs(), skipped -> {
+            if (skipped.isDone() || skipped.failedWith(StoreError.FAILED)) {
+                done.run();
+            } else {
+                later(skipped, () -> skipProducerIds(done));
+            }
+        });
+    }
+
+    /** Counts from now on. Not before the registration: another process may have this broker's id. */
+    void start() {
+        counting = true;
+        count();
+    }
+
+    void stop() {
+        counting = false;
+    }
+
+    /** Counts a change of the cluster or of its settings. Those that arrive during a write share the next one. */
+    void count() {
+        changed = true;
+        if (counting && !writing) {
+            writing = true;
+            changed = false;
+            writeNode();
+        }
+    }
+
+    /** Checks the version, or a write of an abandoned session could arrive late and lower the count. */
+    private void writeNode() {
+        if (version.isPresent()) {
+            commit(StoreOp.set(WitnessNode.path(brokerId), WitnessNode.encode(next), version.get()));
+            return;
+        }
+        readNode(() -> {
+            if (version.isPresent()) {
+                writeNode();
+            } else {
+                StoreLayout.create(
+                        store,
+                        List.of(WitnessNode.PARENT),
+                        parent -> commit(StoreOp.create(WitnessNode.path(brokerId), WitnessNode.encode(next))));
+            }
+        });
+    }
+
+    private void commit(StoreOp write) {
+        if (!counting) {
+            return;
+        }
+        store.commit(List.of(write), written -> {
+            if (!written.isDone()) {
+                version = Optional.empty();
+                later(written, this::writeNode);
+                return;
+            }
+            version = Optional.of(written.value().get(0).version());
+            stored = next++;
+            writeFiles(() -> {
+                writing = false;
+                if (changed) {
+                    count();
+                }
+            });
+        });
+    }
+
+    private void readNode(Runnable done) {
+        store.read(WitnessNode.path(brokerId), read -> {
+            if (!read.isDone()) {
+                later(read, () -> readNode(done));
+                return;
+            }
+            long found = read.value().map(node -> WitnessNode.decode(node.data())).orElse(0L);
+            if (found < stored) {
+                store.recheck();
+                later(read, () -> readNode(done));
+                return;
+            }
+            stored = found;
+            next = Math.max(next, found);
+            version = read.value().map(StoredNode::version);
+            done.run();
+        });
+    }
+
+    private void later(Outcome<?> outcome, Runnable retry) {
+        LOG.debug("the witness of broker {} tries again: {}", brokerId, outcome);
+        loop.schedule(RETRY_MS, retry);
+    }
+
+    private List<LogDir> onlineDirectories() {
+        return logs.directories().stream().filter(LogDir::isOnline).toList();
+    }
+
+    private void writeFiles(Runnable done) {
+        WitnessFile file = new WitnessFile(stored, List.copyOf(settings));
+        List<LogDir> directories = onlineDirectories();
+        ports.background().run(() -> write(file, directories), loop, (written, error) -> done.run());
+    }
+
+    /** A directory that misses a count is taken for a restored one, which is safe. */
+    private static WitnessFile write(WitnessFile file, List<LogDir> directories) {
+        for (LogDir dir : directories) {
+            // They list the logs that the change has created, so the next start notices one that has vanished.
+            dir.writeCheckpoints();
+            try {
+                file.write(dir.disk());
+            } catch (IOException e) {
+                LOG.warn("cannot write {} in {}: {}", WitnessFile.NAME, dir, e.toString());
+            }
+        }
+        return file;
+    }
+
+    private static List<WitnessFile> read(List<LogDir> directories) {
+        List<WitnessFile> files = new ArrayList<>();
+        for (LogDir dir : directories) {
+            try {
+                Optional.ofNullable(WitnessFile.read(dir.disk())).ifPresent(files::add);
+            } catch (IOException | MalformedFileException e) {
+                LOG.warn("ignores {} in {}: {}", WitnessFile.NAME, dir, e.toString());
+            }
+        }
+        return files;
+    }
+}

@@ -1,0 +1,107 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.store.Disposal;
+import io.moldau.broker.log.store.ReplicaStatus;
+import io.moldau.controller.cluster.Assignment;
+import io.moldau.protocol.wire.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule by which a replica gives up records: only on proof that is newer than what its log knows. Without proof the
+ * log is set aside, whole. Every removal of a log and every truncation asks here; retention and compaction wait for
+ * {@link Log#mayRemoveRecords}. The methods change nothing, and run on the loop of the log.
+ *
+ * <p>That the store is this cluster's, and no older than this broker's disks, is established before: a topic is
+ * {@link io.moldau.config.TopicConfig#isUnconfirmed unconfirmed} otherwise.
+ */
+final class Proof {
+
+    private static final String UNCONFIRMED = "while the settings of the topic were unconfirmed";
+
+    private Proof() {}
+
+    /**
+     * Whether the store still gives a replica to this broker. A request to remove it is then a late one, and may have
+     * meant an earlier topic of the same name.
+     */
+    static boolean isWanted(TopicFacts topic, int partition, int brokerId) {
+        Assignment assignment = topic.assignment(partition);
+        return !topic.deleting() && assignment != null && assignment.target().contains(brokerId);
+    }
+
+    /**
+     * What becomes of the log of a replica that is not {@link #isWanted wanted}.
+     *
+     * @param log null if it could not be opened
+     * @param leaderEpoch the partition's, as the controller states it; negative if it does not
+     */
+    static Disposal ofRemoval(@Nullable Log log, TopicFacts topic, int leaderEpoch) {
+        if (log == null) {
+            return Disposal.setAside("the controller removed the replica, and its log could not be opened");
+        }
+        Uuid id = log.topicId();
+        if (topic.assignment(log.partition().partition()) == null) {
+            return Disposal.setAside("the cluster has no such partition");
+        } else if (id == null || topic.id() == null) {
+            return Disposal.setAside("the controller removed the replica, and the id of its topic is unknown");
+        } else if (!id.equals(topic.id())) {
+            return ofOtherTopic(log, topic.id());
+        } else if (log.config().isUnconfirmed()) {
+            return Disposal.setAside("the controller removed the replica " + UNCONFIRMED);
+        } else if (topic.deleting() || leaderEpoch > log.epochs().latestEpoch()) {
+            return Disposal.DELETE;
+        }
+        return Disposal.setAside("the replica was removed in leader epoch %d, but the log has reached epoch %d"
+                .formatted(leaderEpoch, log.epochs().latestEpoch()));
+    }
+
+    /**
+     * Whether a log has records of another topic than the assigned replica. A log without an id is taken for the
+     * topic's, as in Kafka, unless the partition has only just been created.
+     */
+    static boolean isOfOtherTopic(Log log, AssignedReplica assigned) {
+        if (assigned.topicId().equals(Uuid.ZERO)) {
+            return false;
+        }
+        return log.topicId() == null
+                ? assigned.replica() == ReplicaStatus.NEW && log.sizeInBytes() > 0
+                : !assigned.topicId().equals(log.topicId());
+    }
+
+    /** Another id does not prove that a topic was deleted: the metadata may have been lost (KAFKA-14190). */
+    static Disposal ofOtherTopic(Log log, @Nullable Uuid currentId) {
+        return Disposal.setAside("the log has the topic id %s, and the cluster's topic of this name has %s"
+                .formatted(log.topicId() == null ? "none" : log.topicId(), currentId));
+    }
+
+    /** Whether a log knows a later leader than the controller does: the store has gone back in time. */
+    static boolean isAhead(Log log, PartitionState assigned) {
+        return assigned.leader() >= 0 && log.epochs().latestEpoch() > assigned.leaderEpoch();
+    }
+
+    /**
+     * Why a follower must not truncate its log at an offset, or null if it may. Records below the high watermark are
+     * acknowledged; only a topic that allows unclean elections has agreed to lose them.
+     *
+     * @param uncomparedEnd the end of the records that the replica had at its start, until it agrees with a leader
+     */
+    static @Nullable String againstTruncation(Log log, long offset, long uncomparedEnd) {
+        long from = Math.max(offset, log.logStartOffset());
+        boolean unconfirmed = log.config().isUnconfirmed();
+        if (from < log.highWatermark() && (unconfirmed || !log.config().uncleanLeaderElection())) {
+            return "the leader lacks the acknowledged records from offset %d to %d"
+                    .formatted(from, log.highWatermark() - 1);
+        } else if (from < Math.min(uncomparedEnd, log.endOffset()) && unconfirmed) {
+            return "the leader lacked the records from offset " + from + " on " + UNCONFIRMED;
+        }
+        return null;
+    }
+
+    /** Why a follower must not drop its records, which all lie below the start of the leader's log; or null. */
+    static @Nullable String againstRestart(Log log) {
+        return log.config().isUnconfirmed() && log.sizeInBytes() > 0
+                ? "the leader had deleted these records " + UNCONFIRMED
+                : null;
+    }
+}
