@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.api.jobs.JobRelations;
@@ -11,8 +10,11 @@ import io.moldau.broker.group.GroupCoordinatorKind;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.store.OpeningProgress;
+import io.moldau.broker.metadata.DeletedTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.metadata.MissedDeletions;
+import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Partitions;
@@ -27,6 +29,7 @@ import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlock;
 import io.moldau.controller.store.StoreMetrics;
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.client.Dialer;
@@ -111,6 +114,13 @@ public final class Broker {
         Dialer dialer = ControlPlane.dialer(id, config, ports, interBroker);
         this.relations = new RelationGraph(id, configs.broker(), ports, dialer, metadata);
         this.transactions = new TransactionGraph(config, ports, dialer, metadata, this::allocateProducerIds);
+        transactions.follow(configs.broker());
+        MissedDeletions.removeFrom(metadata, ports.store(), ports.controllerLoop());
+        new DeletedTopics(id, ports.store(), ports.controllerLoop(), ports.clock(), deleted -> {
+                    groupKind.onDeletedTopics(deleted);
+                    groups.runOnAll(shard -> shard.onDeletedTopics(deleted));
+                })
+                .follow(metadata);
         this.auditor = new Auditor(
                 config.storage().audit(),
                 new AuditPorts(
@@ -159,14 +169,16 @@ public final class Broker {
                 relations,
                 quorum,
                 control);
+        RequestHandler dispatcher = new RequestDispatcher(
+                handlers.all(), transactions.lookup()::features, ports.heapBytes(), security.acls());
         this.server = new SocketServer(
                 config.network(),
                 ports.transport(),
                 ports.networkLoops(),
                 ports.clock(),
-                new RequestDispatcher(
-                        handlers.all(), transactions.lookup()::features, ports.heapBytes(), security.acls()),
+                quorum.map(graph -> graph.guard(dispatcher)).orElse(dispatcher),
                 ports.heapBytes());
+        quorum.ifPresent(graph -> graph.disconnectWhenCutOff(server));
         Monitoring.Parts parts = new Monitoring.Parts(
                 partitions,
                 logs.store(),

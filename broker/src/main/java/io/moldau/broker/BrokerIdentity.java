@@ -1,8 +1,8 @@
 package io.moldau.broker;
 
-import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
+import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.disk.Disk;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.control.ReadMetadataHandler;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
@@ -25,11 +24,11 @@ import io.moldau.broker.api.cluster.Loggers;
 import io.moldau.broker.api.cluster.MetadataHandler;
 import io.moldau.broker.api.cluster.MigrateMetadataHandler;
 import io.moldau.broker.api.cluster.QuorumCalls;
-import io.moldau.broker.api.cluster.RefuseStaleMetadata;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.ControllerForwarding;
 import io.moldau.broker.api.control.InterBrokerOnly;
+import io.moldau.broker.api.control.ReadMetadataHandler;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.api.group.DeleteGroupsHandler;
@@ -150,11 +149,9 @@ record Handlers(
                 new SecurityChanges(security.listeners(), ports.random(), ports.background(), ports.controllerLoop()));
         Loggers loggers = new Loggers(brokerId, ports.logLevels());
         return List.of(
-                awaitingMetadata(new RefuseStaleMetadata(
-                        new MetadataHandler(metadata, clusterId, creation),
-                        () -> quorum.filter(QuorumGraph::isCutOff).isPresent())),
+                awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),
                 awaitingMetadata(new DescribeClusterHandler(metadata, clusterId)),
-                new UpdateFeaturesHandler(),
+                new UpdateFeaturesHandler(changes),
                 new DescribeBrokerHandler(brokerId, ports.clock()),
                 awaitingMetadata(
                         new DescribeConfigsHandler(configs.broker(), brokerId, configs.topics(), metadata, loggers)),
@@ -204,7 +201,8 @@ record Handlers(
                 new DescribeQuorumHandler(calls, config.network().interBrokerListener(), ports.clock()),
                 new AlterQuorumHandler(calls),
                 new MigrateMetadataHandler(calls),
- new InterBrokerOnly<>(new ReadMetadataHandler(ports.store(), ports.controllerLoop()), config.network()));
+                new InterBrokerOnly<>(
+                        new ReadMetadataHandler(ports.store(), ports.controllerLoop()), config.network()));
     }
 
     private List<ApiHandler<?>> ofAcls() {

@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.control.TopicFactReads;
-import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
@@ -13,6 +12,7 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.membership.LogDirNotifier;
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.Loop;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,15 @@ final class LogGraph {
     private final Witness witness;
     private final Replicas replicas;
 
-    LogGraph(int brokerId, String clusterId, Configs configs, ConfigFeed feed, BrokerPorts ports, VerifiedStore verified, Jobs jobs, Partitions partitions) {
+    LogGraph(
+            int brokerId,
+            String clusterId,
+            Configs configs,
+            ConfigFeed feed,
+            BrokerPorts ports,
+            VerifiedStore verified,
+            Jobs jobs,
+            Partitions partitions) {
         this.ports = ports;
         this.topics = configs.topics();
         Loop loop = ports.controllerLoop();
@@ -60,7 +68,15 @@ final class LogGraph {
         TopicFactReads facts = new TopicFactReads(verified, loop);
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
         this.witness = new Witness(brokerId, clusterId, ports, verified, configs.stored(), unconfirmed, store);
-        this.replicas = new Replicas(store, partitions, new TopicConfigReads(feed, topics), topics::of, facts, witness::onLogAhead, ports.alarms(), loop);
+        this.replicas = new Replicas(
+                store,
+                partitions,
+                new TopicConfigReads(feed, topics),
+                topics::of,
+                facts,
+                witness::onLogAhead,
+                ports.alarms(),
+                loop);
     }
 
     LogStore store() {

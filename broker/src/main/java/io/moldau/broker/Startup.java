@@ -1,7 +1,5 @@
 package io.moldau.broker;
 
-import org.jspecify.annotations.Nullable;
-import io.moldau.controller.store.VerifiedStore;
 import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
@@ -10,10 +8,12 @@ import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.store.MeasuredStore;
 import io.moldau.controller.store.StoreMetrics;
+import io.moldau.controller.store.VerifiedStore;
 import io.moldau.protocol.runtime.Loop;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The start of a broker until its id is known: connects to the metadata store, reads the cluster id, and reads the
@@ -87,7 +87,8 @@ final class Startup {
         if (!config.usesZooKeeper()) {
             return new StartupException(start + "the quorum is empty."
                     + " If that cluster uses ZooKeeper, set zookeeper.connect beside quorum.voters and run moldau migrate."
-                    + " Otherwise quorum.voters is wrong, or the voters have lost their files " + QuorumLog.NAME + "."
+                    + " If quorum.voters was wrong at an earlier start, move this broker's " + QuorumLog.NAME
+                    + " out of its log directory."
                     + recover);
         }
         return new StartupException(start + "ZooKeeper has no cluster."
@@ -111,7 +112,7 @@ final class Startup {
             return "the store with the state of the cluster" + after
                     + "start ZooKeeper and a majority of quorum.voters; a new cluster needs either zookeeper.connect or quorum.voters, not both";
         } else if (!config.usesZooKeeper()) {
-            return "the quorum" + after + "start a majority of quorum.voters, or all of them for a new cluster";
+            return "the quorum" + after + quorum.orElseThrow().whyNoLeader();
         }
         return config.zooKeeper().embedded()
                 ? "the embedded ZooKeeper" + after + "is the machine overloaded?"

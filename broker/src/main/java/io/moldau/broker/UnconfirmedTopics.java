@@ -63,7 +63,9 @@ final class UnconfirmedTopics {
                 stored -> Gather.each(
                         loop,
                         topics.stream()
-                                .filter(topic -> Objects.requireNonNull(stored.get(topic)).node() != null)
+                                .filter(topic -> Objects.requireNonNull(stored.get(topic))
+                                                .node()
+                                        != null)
                                 .map(ConfigEntity::topic)
                                 .toList(),
                         this::mark,

@@ -1,36 +1,30 @@
 package io.moldau.broker;
 
-import io.moldau.controller.store.StoreError;
-import io.moldau.controller.store.ProducerIdBlocks;
-import java.util.TreeSet;
-import java.util.Set;
-import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.WitnessFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.StoredConfigs;
-import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.ProducerIdBlocks;
+import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.VerifiedStore;
 import io.moldau.controller.store.WitnessNode;
-import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,7 +136,8 @@ final class Witness {
 
     private void compareDisks(List<WitnessFile> files, Consumer<Boolean> done) {
         if (files.stream().anyMatch(file -> file.count() + 1 < stored)) {
-            LOG.warn("a log directory is older than this broker's last run: restored, cloned, or not in use for a time");
+            LOG.warn(
+                    "a log directory is older than this broker's last run: restored, cloned, or not in use for a time");
             logs.markLostWrites(() -> writeFiles(() -> done.accept(true)));
         } else if (files.stream().anyMatch(file -> file.count() < stored)) {
             // A second stop between the two writes would look like a restore.
@@ -245,7 +240,8 @@ final class Witness {
                 later(read, () -> readNode(done));
                 return;
             }
-            long found = read.value().map(node -> WitnessNode.decode(node.data())).orElse(0L);
+            long found =
+                    read.value().map(node -> WitnessNode.decode(node.data())).orElse(0L);
             if (found < stored) {
                 store.recheck();
                 later(read, () -> readNode(done));

@@ -39,6 +39,7 @@ class KeyTableTest {
                         entry("moldau.rules.interval.ms", "unknown to Kafka"),
                         entry("moldau.rules.max.rows", "unknown to Kafka"),
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),
+                        entry("moldau.transaction.version", "unknown to Kafka"),
                         entry("moldau.http.host", "unknown to Kafka"),
                         entry("moldau.http.messages.enable", "unknown to Kafka"),
                         entry("moldau.http.names", "unknown to Kafka"),

@@ -57,7 +57,8 @@ class RestartStoriesTest {
 
         world.runUntil(() -> !world.broker(1).isRunning(), 10_000, "the broker refuses to start");
 
-        assertThat(world.zooKeeper().tree().paths()).contains(StorePaths.TOPICS).doesNotContain(StorePaths.CLUSTER_ID);
+        assertThat(world.zooKeeper().tree().paths()).doesNotContain(StorePaths.CLUSTER_ID);
+        assertThat(world.broker(1).refusals().get(0)).contains("the quorum is empty", "moldau recover");
     }
 
     private static long startOffset(World world) {

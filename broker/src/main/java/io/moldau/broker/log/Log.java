@@ -317,7 +317,9 @@ public final class Log {
     /** Runs one round of retention; returns how many segments it deleted. Their files go after the topic's delay. */
     public int deleteOldSegments(long nowMs) {
         context.loop().assertOnLoop();
-        return context.isClosed() || !dir().isOnline() || !mayRemoveRecords() ? 0 : state.deleteOldSegments(config, nowMs);
+        return context.isClosed() || !dir().isOnline() || !mayRemoveRecords()
+                ? 0
+                : state.deleteOldSegments(config, nowMs);
     }
 
     /** Expires idle producers. */

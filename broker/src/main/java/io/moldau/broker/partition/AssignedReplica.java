@@ -1,10 +1,8 @@
 package io.moldau.broker.partition;
 
-import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /** One replica of this broker, as LeaderAndIsr describes it. */
 record AssignedReplica(TopicPartition partition, Uuid topicId, ReplicaStatus replica, PartitionState state) {

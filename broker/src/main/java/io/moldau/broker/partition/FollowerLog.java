@@ -1,6 +1,5 @@
 package io.moldau.broker.partition;
 
-import java.util.function.Consumer;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
@@ -13,6 +12,7 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.wire.Uuid;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

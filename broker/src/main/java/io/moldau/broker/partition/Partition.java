@@ -1,6 +1,5 @@
 package io.moldau.broker.partition;
 
-import java.util.function.Consumer;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Role.Follower;
 import io.moldau.broker.partition.Role.Unassigned;
@@ -10,6 +9,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,16 +1,8 @@
 package io.moldau.broker.partition;
 
-import io.moldau.broker.log.directory.PartitionDirectory;
-import io.moldau.broker.log.directory.LogDir;
-import io.moldau.protocol.runtime.Alarms;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.Objects;
-import java.util.Map;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.ReplicaStatus;
@@ -32,14 +24,22 @@ import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -547,7 +547,9 @@ public final class Replicas {
                 }
             });
         } else {
-            inTurn(adopted -> onAdopted(present != null && present.dir() == dir ? present : null, topicId, adopted), done);
+            inTurn(
+                    adopted -> onAdopted(present != null && present.dir() == dir ? present : null, topicId, adopted),
+                    done);
         }
     }
 
@@ -617,6 +619,7 @@ public final class Replicas {
 
     private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
         Stream.of(ofOtherTopics, ahead, withoutLog).forEach(refused -> refused.set(id, false));
-        store.delete(id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
+        store.delete(
+                id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
     }
 }

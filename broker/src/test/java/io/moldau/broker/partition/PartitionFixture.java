@@ -1,9 +1,5 @@
 package io.moldau.broker.partition;
 
-import io.moldau.controller.cluster.Assignment;
-import io.moldau.controller.store.TopicNode;
-import java.util.stream.Collectors;
-import io.moldau.protocol.runtime.Alarms;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogServices;
@@ -14,6 +10,8 @@ import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.quota.ReplicationQuota;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
+import io.moldau.controller.cluster.Assignment;
+import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.LeaderAndIsrRequest;
@@ -28,6 +26,7 @@ import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
@@ -44,6 +43,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions of one broker on a disk in memory, on loops that run when the test says so. */
@@ -166,9 +166,15 @@ public final class PartitionFixture {
 
     private Replicas newReplicas() {
         return new Replicas(
-                store, partitions, (topic, read) -> read.accept(topicConfig()), topic -> topicConfig(),
-                (topics, done) -> done.accept(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> stored == null ? implied : stored))),
-                () -> logsAhead++, alarms, controllerLoop);
+                store,
+                partitions,
+                (topic, read) -> read.accept(topicConfig()),
+                topic -> topicConfig(),
+                (topics, done) -> done.accept(topics.stream()
+                        .collect(Collectors.toMap(topic -> topic, topic -> stored == null ? implied : stored))),
+                () -> logsAhead++,
+                alarms,
+                controllerLoop);
     }
 
     /** A topic whose two partitions have these replicas. */

@@ -1,6 +1,5 @@
 package io.moldau.broker.log.checkpoint;
 
-import java.util.TreeSet;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.FileNotFoundException;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;

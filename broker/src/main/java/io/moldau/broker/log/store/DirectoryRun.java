@@ -1,6 +1,5 @@
 package io.moldau.broker.log.store;
 
-import java.util.Set;
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,7 +131,8 @@ final class DirectoryRun {
         vanished.addAll(dir.recoveryPoints().partitions());
         for (String name : names) {
             boolean deleted = PartitionDirectory.isDeleted(name);
-            TopicPartition present = PartitionDirectory.parse(deleted ? name.substring(0, name.lastIndexOf('.')) : name);
+            TopicPartition present =
+                    PartitionDirectory.parse(deleted ? name.substring(0, name.lastIndexOf('.')) : name);
             if (present != null) {
                 vanished.remove(present);
             }

@@ -1,9 +1,7 @@
 package io.moldau.broker.log.store;
 
-import java.io.FileNotFoundException;
-import java.util.Objects;
-import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
@@ -19,6 +17,7 @@ import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -306,7 +306,11 @@ public final class LogStore {
         loopOf(log).execute(() -> {
             StrayNote note = log.sizeInBytes() == 0
                     ? null
-                    : note(log.partition(), log.logStartOffset(), log.compaction().mayHaveGaps(), disposal);
+                    : note(
+                            log.partition(),
+                            log.logStartOffset(),
+                            log.compaction().mayHaveGaps(),
+                            disposal);
             long delayMs = log.config().segments().deleteDelayMs();
             log.abandon(() -> loop.execute(() -> deletion.delete(log.partition(), log.dir(), note, delayMs, done)));
         });

@@ -279,7 +279,9 @@ final class StoreOpening {
     private static boolean isLater(Log log, Log other) {
         if (log.endOffset() == 0 || other.endOffset() == 0) {
             return log.endOffset() > other.endOffset();
-        } else if (log.topicId() != null && other.topicId() != null && !log.topicId().equals(other.topicId())) {
+        } else if (log.topicId() != null
+                && other.topicId() != null
+                && !log.topicId().equals(other.topicId())) {
             return log.lastAppendMs() > other.lastAppendMs(); // epochs of different topics say nothing
         }
         int epoch = log.epochs().epochFor(log.endOffset() - 1);

@@ -41,7 +41,8 @@ final class StrayAdoption {
         long start = note == null ? 0 : note.logStartOffset();
         dir.logStartOffsets().set(context.partition(), start);
         // Recovery cuts a log at the first damage or unexpected gap, so it reads the last segment only.
-        dir.recoveryPoints().set(context.partition(), baseOffsets.isEmpty() ? 0 : baseOffsets.get(baseOffsets.size() - 1));
+        dir.recoveryPoints()
+                .set(context.partition(), baseOffsets.isEmpty() ? 0 : baseOffsets.get(baseOffsets.size() - 1));
         if (note == null || note.mayHaveGaps()) {
             dir.cleanerOffsets().set(context.partition(), start + 1);
         }
