@@ -39,6 +39,9 @@ final class QuorumFaults {
 
         /** Those that leave the members as they are. */
         static final List<Kind> TRANSIENT = List.copyOf(EnumSet.range(KILL, CLOCK_JUMP));
+
+        /** Those that end no process, so that the nodes remember what they have heard of each other. */
+        static final List<Kind> OF_THE_NETWORK = List.copyOf(EnumSet.range(PAUSE, CLOCK_JUMP));
     }
 
     private static final int[] LENGTHS_MS = {20, 200, 600, 3_000, 9_000};

@@ -1,9 +1,11 @@
 package io.moldau.sim.quorum;
 
+import io.moldau.broker.log.quorum.QuorumFiles;
 import io.moldau.chaos.store.StoreClient;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.raft.Quorum;
 import io.moldau.controller.store.raft.QuorumContext;
+import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.controller.store.raft.QuorumNetwork;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Alarms;
@@ -11,6 +13,8 @@ import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,7 @@ final class QuorumNode {
     private final SimDisk disk;
     private boolean powered = true;
     private boolean restartsAfterVotes;
+    private boolean restored;
     private @Nullable Running running;
 
     QuorumNode(QuorumWorld world, int id) {
@@ -61,6 +66,44 @@ final class QuorumNode {
 
     boolean isObserver() {
         return running != null && running.quorum.view().role().equals("observer");
+    }
+
+    /** Whether it runs as one of all first voters of a recovered quorum, and hears the others. */
+    boolean votesInRecoveredQuorum() {
+        return running != null
+                && running.quorum.view().voters() == world.firstVoters().size()
+                && running.quorum.view().offlineVoters() == 0
+                && readImage().foundedMs() > 0;
+    }
+
+    private QuorumImage readImage() {
+        try {
+            return QuorumFiles.read(List.of(disk)).orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Cuts the power, and puts a backup in the place of the disk. */
+    void restore(SimDisk.Copy backup) {
+        crash();
+        disk.restore(backup);
+        restored = true;
+    }
+
+    /** Whether its log is that of a backup. */
+    boolean isRestored() {
+        return restored;
+    }
+
+    /** The process has set its log aside, which it may do only with a backup. */
+    void onLogSetAside() {
+        if (!restored) {
+            world.after(0, "a false alarm", () -> {
+                throw new AssertionError(this + " has set a sound log aside");
+            });
+        }
+        restored = false;
     }
 
     WatchedMember member() {
@@ -242,7 +285,7 @@ final class QuorumNode {
 
         private void receive(byte[] message) {
             ErrorCode error = quorum.receive(message);
-            if (error != ErrorCode.NONE) {
+            if (error != ErrorCode.NONE && !(error == ErrorCode.INCONSISTENT_CLUSTER_ID && world.isRefounded())) {
                 throw new AssertionError("a message is refused: " + error);
             }
         }

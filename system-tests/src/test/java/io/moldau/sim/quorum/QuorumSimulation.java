@@ -1,6 +1,7 @@
 package io.moldau.sim.quorum;
 
 import io.moldau.sim.FailedRunException;
+import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.quorum.QuorumFaults.Kind;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * One run on one seed: a quorum with a client on each node goes through random faults. Then the faults end, every
- * client must commit again, and the history must be linearizable.
+ * client must commit again, and the history must be linearizable. Where the voters stay, an operator then restores the disk of one, or recovers the quorum from it.
  */
 final class QuorumSimulation {
     /** What becomes of the voters. Together they could cost the majority for good, so a run has only one. */
@@ -27,6 +28,9 @@ final class QuorumSimulation {
             List.of(Voters.STAY, Voters.CHANGE, Voters.STAY, Voters.CHANGE, Voters.LOSE_A_DISK);
     private static final int MAX_NODES = 5;
     private static final int FAULTS = 16;
+    /** Until every node has heard how far the others' logs have come. */
+    private static final int GOSSIP_MS = 1_500;
+
     private static final int KINDS_PER_RUN = 5;
     private static final List<Integer> GAPS_MS = List.of(30, 300, 1_000, 2_000);
 
@@ -62,6 +66,11 @@ final class QuorumSimulation {
                 throw e;
             }
             world.checkHistory();
+            if (plan == Voters.STAY && chance.nextBoolean()) {
+                restoreADisk();
+            } else if (plan == Voters.STAY) {
+                refound();
+            }
             return Optional.empty();
         } catch (RuntimeException | AssertionError e) {
             String settings = "%d voters %s, %d nodes, a snapshot every %d entries%n"
@@ -98,6 +107,43 @@ final class QuorumSimulation {
         }
         world.nodes().forEach(QuorumNode::ensureRunning);
         world.awaitCommits();
+    }
+
+    private void restoreADisk() {
+        QuorumNode node = world.node(1 + chance.nextInt(world.firstVoters().size()));
+        SimDisk.Copy backup = node.disk().copy("");
+        world.awaitCommits();
+        world.runFor(GOSSIP_MS);
+        node.restore(backup);
+        disturbAndStart(List.of(node));
+        world.await(node + " sets its log aside", () -> !node.isRestored());
+        world.awaitCommits();
+        world.checkHistory();
+    }
+
+    /** Each of the others has a new disk, or its log of the former quorum. */
+    private void refound() {
+        world.nodes().forEach(QuorumNode::crash);
+        QuorumNode founder = world.node(1 + chance.nextInt(world.firstVoters().size()));
+        world.nodes().stream()
+                .filter(node -> node != founder && chance.nextBoolean())
+                .forEach(node -> node.disk().replace());
+        world.refound(founder);
+        disturbAndStart(world.nodes());
+        for (QuorumNode node : world.nodes()) {
+            world.await(node + " hears all voters of the recovered quorum", node::votesInRecoveredQuorum);
+        }
+        world.awaitCommits();
+    }
+
+    private void disturbAndStart(List<QuorumNode> stopped) {
+        for (int fault = 0; fault < FAULTS / 2; fault++) {
+            faults.inject(faults.any(Kind.OF_THE_NETWORK));
+            faults.any(stopped).ensureRunning();
+            world.runFor(chance.nextInt(faults.any(GAPS_MS)));
+        }
+        faults.repairAll();
+        stopped.forEach(QuorumNode::ensureRunning);
     }
 
     /** A new quorum needs all of its voters. */

@@ -12,6 +12,7 @@ import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.microraft.EngineBytes;
 import io.moldau.sim.QuietLog;
+import io.moldau.sim.disk.SimDisk;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -290,6 +291,25 @@ class QuorumStoriesTest {
 
         world.startClients();
         world.awaitCommits();
+    }
+
+    @Test
+    void aRestoredVoterElectsNobodyWhoLacksWhatItHasAcknowledged() {
+        startWithClients(3);
+        SimDisk.Copy backup = world.node(2).disk().copy("");
+        script.favour(1, ALL, Set.of(2));
+        world.runFor(LONG_MS);
+        assertThat(log(3).startsWith(committed())).isFalse();
+
+        world.node(1).crash();
+        world.node(2).restore(backup);
+        world.node(2).ensureRunning();
+        assertLoses(3, ALL);
+
+        world.node(1).ensureRunning();
+        script.pass(request -> true);
+        world.awaitCommits();
+        world.checkHistory();
     }
 
     private void start(int voters, int snapshotEntries) {

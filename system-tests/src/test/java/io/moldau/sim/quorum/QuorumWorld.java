@@ -1,10 +1,17 @@
 package io.moldau.sim.quorum;
 
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.quorum.QuorumFiles;
 import io.moldau.chaos.store.StoreHistory;
 import io.moldau.config.HostPort;
+import io.moldau.controller.store.ClusterIdNode;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.sim.check.Rule;
 import io.moldau.sim.runtime.Timeline;
 import io.moldau.sim.runtime.Traced;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +38,7 @@ final class QuorumWorld {
     private final int snapshotEntries;
     private Interference interference = Interference.NONE;
     private boolean hasClients;
+    private boolean refounded;
 
     /** Starts nodes with ids from 1, the voters first. */
     QuorumWorld(long seed, int voters, int observers, int snapshotEntries) {
@@ -96,6 +104,27 @@ final class QuorumWorld {
     void startClients() {
         hasClients = true;
         nodes.forEach(QuorumNode::startClient);
+    }
+
+    /**
+     * Founds a quorum from the log of a stopped node. The rules and the history end here: they describe one quorum, and
+     * a recovery may lose what that one has committed.
+     */
+    void refound(QuorumNode founder) {
+        refounded = true;
+        List<Disk> disks = List.of(founder.disk());
+        try {
+            Map<String, StoredNode> tree =
+                    new TreeMap<>(QuorumFiles.read(disks).orElseThrow().nodes());
+            tree.put(StorePaths.CLUSTER_ID, new StoredNode(ClusterIdNode.encode("sim"), 0, 0, 0, 0));
+            QuorumFiles.found(disks, founder.id(), QuorumNode.address(founder.id()), tree, 0, 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    boolean isRefounded() {
+        return refounded;
     }
 
     /** The running node that has won the latest election. */

@@ -41,10 +41,16 @@ final class WatchedMember {
     }
 
     RaftStorage newStorage() {
+        if (world.isRefounded()) {
+            return new QuorumLog(node.disk());
+        }
         return new Storage(world.interference().storage(new QuorumLog(node.disk())));
     }
 
     Consensus newEngine(Consensus.Setup setup) {
+        if (world.isRefounded()) {
+            return new MicroRaftConsensus(setup);
+        }
         Consensus consensus = world.interference()
                 .engine(new MicroRaftConsensus(new Consensus.Setup(
                         setup.context(),
@@ -55,8 +61,15 @@ final class WatchedMember {
                         world.interference().machine(new Machine(setup.machine())),
                         new Sender(setup.self(), setup.listener()))));
         engine = new Engine(setup, consensus);
-        rules.onDurable(setup.self(), log);
+        reportDurable();
         return consensus;
+    }
+
+    /** What a member has acknowledged before its disk was restored counts like that on a lost disk. */
+    private void reportDurable() {
+        if (engine != null && !node.isRestored()) {
+            rules.onDurable(engine.setup().self(), log);
+        }
     }
 
     Consensus consensus() {
@@ -122,14 +135,13 @@ final class WatchedMember {
             real.write(changes);
             log = next;
             changes.forEach(change -> term = change instanceof RaftStorage.Vote vote ? vote.term() : term);
-            if (engine != null) {
-                rules.onDurable(engine.setup().self(), log);
-            }
+            reportDurable();
         }
 
         @Override
         public Optional<String> replace(List<? extends RaftStorage.Change> changes) throws IOException {
             Optional<String> kept = real.replace(changes);
+            node.onLogSetAside();
             engine = null;
             log = LogPrefix.EMPTY;
             snapshotIndex = 0;
