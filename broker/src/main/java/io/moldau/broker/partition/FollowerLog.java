@@ -85,6 +85,11 @@ public final class FollowerLog {
         return new ReplicaPosition(log.endOffset(), log.epochs().latestEpoch(), log.logStartOffset());
     }
 
+    /** The log start offset that survives a crash: the leader answers DeleteRecords once every follower reports it. */
+    public long durableStartOffset() {
+        return log.durableStartOffset();
+    }
+
     /** Whether the log accepts no records because a truncation is not on disk yet. */
     public boolean isTruncating() {
         return log.isTruncating();
