@@ -4,7 +4,6 @@ import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.ControllerElected;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.BrokerChange;
 import io.moldau.controller.policy.ConfigChange;
 import io.moldau.controller.policy.ControllerFailover;
@@ -13,7 +12,6 @@ import io.moldau.controller.policy.ElectLeaders;
 import io.moldau.controller.policy.LeaderBalance;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.StoredTopic;
-import io.moldau.controller.policy.TopicAdoption;
 import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.MetadataStore;
@@ -23,7 +21,6 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.runtime.Lifetime;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,6 +54,7 @@ final class ActiveController implements Publisher.Listener {
     private final UncleanRecoveries uncleanRecoveries;
     private final UncleanElections uncleanElections;
     private final OfflineReplicas offlineReplicas;
+    private final TopicWatcher topicWatcher;
     private final Suspects suspects;
     private boolean ready;
 
@@ -89,11 +87,13 @@ final class ActiveController implements Publisher.Listener {
         this.reassignments = new Reassignments(decisions);
         this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);
         this.isrNotifications = new IsrNotifications(reads, decisions);
-        LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), lifetime);
+        LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), context.loop(), lifetime);
         this.uncleanRecoveries = new UncleanRecoveries(decisions, logEnds, context.loop(), context.clock(), lifetime);
         this.uncleanElections = new UncleanElections(
                 decisions, logEnds, context.loop(), context.leaders().unclean());
         this.offlineReplicas = new OfflineReplicas(reads, decisions, this::compareLogs);
+        this.topicWatcher =
+                new TopicWatcher(context, reads, decisions, logEnds, this::onTopicsAdopted, this::abortEpoch);
         this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::readBrokers);
     }
 
@@ -140,6 +140,7 @@ final class ActiveController implements Publisher.Listener {
     void end() {
         lifetime.end();
         decisions.end();
+        topicWatcher.end();
         context.publisher().close();
     }
 
@@ -176,7 +177,7 @@ final class ActiveController implements Publisher.Listener {
                 decisions.image().topics().size(),
                 decisions.image().partitionCount());
         watchBrokers();
-        watchTopics();
+        topicWatcher.watch();
         deletions.watch();
         zkReassignments.watch();
         isrNotifications.watch();
@@ -254,6 +255,7 @@ final class ActiveController implements Publisher.Listener {
         deletions.advance(image);
         reassignments.advance(image);
         zkReassignments.advance(image);
+        topicWatcher.advance(image);
     }
 
     private void watchBrokers() {
@@ -268,7 +270,7 @@ final class ActiveController implements Publisher.Listener {
         BrokerReader.read(context.store(), watch, reads.then(registered -> {
             suspects.onRegistered(registered);
             updateBrokers("brokers " + registered.keySet(), image -> registered, () -> {
-                adopt(topicsWithNewPartitions());
+                topicWatcher.recheck();
                 reassignments.grow(context.replicationFactors());
             });
         }));
@@ -293,33 +295,9 @@ final class ActiveController implements Publisher.Listener {
                 }));
     }
 
-    private void watchTopics() {
-        context.store()
-                .children(
-                        StorePaths.TOPICS,
-                        lifetime.bind(this::watchTopics),
-                        reads.then(names -> adopt(names.stream()
-                                .filter(name -> decisions.image().topic(name) == null)
-                                .toList())));
-    }
-
-    private void adopt(Collection<String> names) {
-        if (!names.isEmpty()) {
-            TopicReader.read(
-                    context.store(),
-                    names,
-                    reads.then(found -> decisions.submit(
-                            ControllerEvent.TOPIC_CHANGE,
-                            found.size() + " topics in the store",
-                            image -> TopicAdoption.decide(image, found, context.random()))));
-        }
-    }
-
-    private List<String> topicsWithNewPartitions() {
-        return decisions.image().topics().values().stream()
-                .filter(topic -> !topic.newPartitions().isEmpty())
-                .map(TopicImage::name)
-                .toList();
+    private void onTopicsAdopted() {
+        reassignments.resume();
+        compareLogs();
     }
 
     private void onReadFailure(Outcome<?> failure) {

@@ -3,6 +3,7 @@ package io.moldau.controller.active;
 import io.moldau.controller.policy.LeaderPolicy;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
  * @param brokerId this broker
  * @param replicationFactors the target replication factor by topic, for topics that may have been created with too few
  *     live brokers: the controller adds replicas as brokers join
+ * @param alarms of this broker
  */
 public record ControllerContext(
         MetadataStore store,
@@ -26,4 +28,20 @@ public record ControllerContext(
         int brokerId,
         String clusterId,
         LeaderPolicy leaders,
-        Map<String, Integer> replicationFactors) {}
+        Map<String, Integer> replicationFactors,
+        Alarms alarms) {
+
+    /** The context of a controller whose alarms are only logged. */
+    public ControllerContext(
+            MetadataStore store,
+            Loop loop,
+            Clock clock,
+            RandomGenerator random,
+            Publisher publisher,
+            int brokerId,
+            String clusterId,
+            LeaderPolicy leaders,
+            Map<String, Integer> replicationFactors) {
+        this(store, loop, clock, random, publisher, brokerId, clusterId, leaders, replicationFactors, new Alarms());
+    }
+}

@@ -7,14 +7,16 @@ import io.moldau.controller.publish.Publisher;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Lifetime;
+import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks brokers where their logs end. Lives on the controller's loop, for one controller epoch. */
-record LogEndRequests(Decisions decisions, Publisher publisher, Lifetime lifetime) {
+record LogEndRequests(Decisions decisions, Publisher publisher, Loop loop, Lifetime lifetime) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogEndRequests.class);
 
@@ -44,5 +46,24 @@ record LogEndRequests(Decisions decisions, Publisher publisher, Lifetime lifetim
             }
         });
         return logs;
+    }
+
+    /** Continues once: when all brokers have answered or the time is over, also after the end of the epoch. */
+    void await(Map<Integer, List<TopicPartition>> byBroker, long waitMs, Consumer<LogEnds> next) {
+        Lifetime waiting = new Lifetime();
+        Consumer<LogEnds> once = waiting.bind(logs -> {
+            waiting.end();
+            next.accept(logs);
+        });
+        LogEnds logs = ask(byBroker, (id, answers) -> {
+            if (byBroker.keySet().stream().allMatch(answers::hasAnswerOf)) {
+                once.accept(answers);
+            }
+        });
+        if (byBroker.isEmpty()) {
+            once.accept(logs);
+        } else {
+            loop.schedule(waitMs, () -> once.accept(logs));
+        }
     }
 }

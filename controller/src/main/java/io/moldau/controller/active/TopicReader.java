@@ -97,6 +97,9 @@ final class TopicReader {
                 }
             }
             TopicNode topic = TopicNode.decode(name, node.data());
+            if (topic.assignments().isEmpty() && !leaderships.isEmpty()) {
+                throw new MalformedNodeException("topic " + name + " names none of its partitions");
+            }
             return Optional.of(new StoredTopic(name, topic, node.version(), leaderships, Optional.ofNullable(numbers)));
         } catch (MalformedNodeException e) {
             LOG.error("topic {} left out: {}", name, e.getMessage());

@@ -5,7 +5,6 @@ import io.moldau.controller.policy.LogEnds;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.UncleanElection;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,24 +96,8 @@ final class UncleanElections {
                         callback));
     }
 
-    /** Continues once: when all have answered or the time is over, also after the end of the epoch. */
     private void withLogEnds(List<TopicPartition> partitions, Consumer<LogEnds> next) {
-        Map<Integer, List<TopicPartition>> toCompare = UncleanElection.logsToCompare(decisions.image(), partitions);
-        Lifetime waiting = new Lifetime();
-        Consumer<LogEnds> once = waiting.bind(logs -> {
-            waiting.end();
-            next.accept(logs);
-        });
-        LogEnds logs = requests.ask(toCompare, (id, answers) -> {
-            if (toCompare.keySet().stream().allMatch(answers::hasAnswerOf)) {
-                once.accept(answers);
-            }
-        });
-        if (toCompare.isEmpty()) {
-            once.accept(logs);
-        } else {
-            loop.schedule(REQUEST_WAIT_MS, () -> once.accept(logs));
-        }
+        requests.await(UncleanElection.logsToCompare(decisions.image(), partitions), REQUEST_WAIT_MS, next);
     }
 
     private static void log(Map<TopicPartition, Result<Integer>> results) {

@@ -45,7 +45,7 @@ public final class BrokerChange {
         ClusterImage next = apply(builder, image, gone);
         for (BrokerRegistration broker : appeared) {
             if (broker.lostWrites()) {
-                next = ReelectAll.removeFromIsrs(builder, next, broker.id(), withoutIsr);
+                next = ReelectAll.removeFromIsrs(builder, next, broker.id(), topic -> true, withoutIsr);
             }
         }
         apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList());

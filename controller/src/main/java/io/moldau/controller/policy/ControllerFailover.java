@@ -43,7 +43,7 @@ public final class ControllerFailover {
      * change.
      */
     public static Decision<Boolean> adoptTopics(ClusterImage image, List<StoredTopic> topics, RandomGenerator random) {
-        Decision.Builder builder = TopicAdoption.draft(image, topics, random);
+        Decision.Builder builder = TopicAdoption.draft(image, topics, Map.of(), random);
         ReelectAll.reelect(builder, builder.appliedTo(image));
         return builder.answer(true);
     }

@@ -42,6 +42,11 @@ public record LogEnd(
         return endOffset >= 0 && (topicId.equals(Uuid.ZERO) || topicId.equals(topic));
     }
 
+    /** False for the answer of a broker of an earlier release. */
+    boolean tellsTopicId() {
+        return endOffset < 0 || highWatermark >= 0;
+    }
+
     /** Whether the log knows a leader epoch that the store does not. */
     boolean isNewerThan(LeaderAndIsr stored) {
         return highestLeaderEpoch > stored.leaderEpoch() && highestLeaderEpoch <= MAX_EPOCH;

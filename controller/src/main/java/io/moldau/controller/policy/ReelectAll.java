@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** Elects a leader for every partition that needs another one, and removes dead brokers from every ISR. */
 final class ReelectAll {
@@ -30,13 +31,20 @@ final class ReelectAll {
     }
 
     /**
-     * Removes a broker from every ISR because its replicas may lack records.
+     * Removes a broker from every ISR of some topics because its replicas may lack records.
      *
      * @param withoutIsr receives the partitions of which it was the last in-sync replica
      */
     static ClusterImage removeFromIsrs(
-            Decision.Builder builder, ClusterImage image, int brokerId, List<TopicPartition> withoutIsr) {
+            Decision.Builder builder,
+            ClusterImage image,
+            int brokerId,
+            Predicate<String> ofTopic,
+            List<TopicPartition> withoutIsr) {
         return change(builder, image, (topic, partition) -> {
+            if (!ofTopic.test(topic)) {
+                return Optional.empty();
+            }
             Optional<LeaderAndIsr> next = LeaderElection.removeFromIsr(
                     partition, brokerId, image.canServe(topic, partition.partition()), image.controllerEpoch());
             if (next.isPresent() && next.get().isr().isEmpty()) {

@@ -18,4 +18,10 @@ public record StoredTopic(
         TopicNode node,
         int version,
         Map<Integer, LeaderAndIsr> leaderships,
-        Optional<Set<Integer>> partitionNodes) {}
+        Optional<Set<Integer>> partitionNodes) {
+
+    /** Whether the node has no id although the topic was in use, so that its logs may have one. */
+    public boolean mayHaveLostId() {
+        return node.id() == null && !leaderships.isEmpty();
+    }
+}

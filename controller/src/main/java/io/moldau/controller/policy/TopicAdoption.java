@@ -1,5 +1,7 @@
 package io.moldau.controller.policy;
 
+import io.moldau.controller.cluster.Assignment;
+import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.TopicSet;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.PartitionImage;
@@ -9,29 +11,76 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Adds topics found in the store to the image and completes them: brokers create topics by writing the assignment
- * alone, old ones without a topic id, and a controller may have died before it elected the leaders.
+ * alone, old ones without a topic id, and a controller may have died before it elected the leaders. Old tools
+ * also rewrite the nodes of topics in use. The states of the partitions then show what the node lacks.
  */
 public final class TopicAdoption {
 
     private TopicAdoption() {}
 
+    /** Leaves out the topics that {@link StoredTopic#mayHaveLostId may have lost their id}. */
     public static Decision<Boolean> decide(ClusterImage image, List<StoredTopic> found, RandomGenerator random) {
-        return draft(image, found, random).answer(true);
+        return decide(image, found, Map.of(), random);
     }
 
-    static Decision.Builder draft(ClusterImage image, List<StoredTopic> found, RandomGenerator random) {
+    /**
+     * The answer is whether a topic was added that has had leaders: its partitions may have none now.
+     *
+     * @param ids for topics that may have lost their id; the others of that kind are left out
+     */
+    public static Decision<Boolean> decide(
+            ClusterImage image, List<StoredTopic> found, Map<String, Uuid> ids, RandomGenerator random) {
+        Decision.Builder builder = draft(image, found, ids, random);
+        Set<String> used = found.stream()
+                .filter(stored -> image.topic(stored.name()) == null
+                        && !stored.leaderships().isEmpty())
+                .filter(stored -> !stored.mayHaveLostId() || ids.containsKey(stored.name()))
+                .map(StoredTopic::name)
+                .collect(Collectors.toSet());
+        if (!used.isEmpty()) {
+            // Brokers have come and gone while these topics were left out.
+            ClusterImage next = builder.appliedTo(image);
+            for (BrokerRegistration broker : image.brokers().values()) {
+                if (broker.lostWrites()) {
+                    next = ReelectAll.removeFromIsrs(builder, next, broker.id(), used::contains, new ArrayList<>());
+                }
+            }
+            ReelectAll.reelect(builder, next);
+        }
+        return builder.answer(!used.isEmpty());
+    }
+
+    static Decision.Builder draft(
+            ClusterImage image, List<StoredTopic> found, Map<String, Uuid> ids, RandomGenerator random) {
         Decision.Builder builder = new Decision.Builder();
         for (StoredTopic stored : found) {
             TopicImage known = image.topic(stored.name());
             if (known == null) {
-                TopicImage added = add(builder, stored, random);
-                if (!added.newPartitions().isEmpty() && !image.deleting().contains(stored.name())) {
+                boolean isDeleted = image.deleting().contains(stored.name());
+                Uuid id = stored.node().id() == null
+                        ? ids.get(stored.name())
+                        : stored.node().id();
+                if (id == null && stored.mayHaveLostId() && !isDeleted) {
+                    continue;
+                }
+                TopicImage added = add(
+                        builder,
+                        stored,
+                        new TopicNode(id == null ? TopicCreation.newTopicId(random) : id, completed(stored)));
+                if (!added.newPartitions().isEmpty() && !isDeleted) {
                     if (stored.partitionNodes().isEmpty()) {
                         builder.write(StoreOp.create(StorePaths.partitions(stored.name()), StoreOp.NO_DATA));
                     }
@@ -49,14 +98,43 @@ public final class TopicAdoption {
         return stored.node().id() == null || known.id().equals(stored.node().id());
     }
 
-    private static TopicImage add(Decision.Builder builder, StoredTopic stored, RandomGenerator random) {
-        TopicNode node = stored.node();
-        Uuid id = node.id();
+    /**
+     * The stored assignments, with every partition that has a state and every replica that is in sync: without them
+     * brokers would delete the logs that have the records.
+     */
+    private static Map<Integer, Assignment> completed(StoredTopic stored) {
+        Map<Integer, Assignment> named = stored.node().assignments();
+        Map<Integer, Assignment> all = new TreeMap<>(named);
+        stored.leaderships().forEach((number, state) -> {
+            Assignment assignment = named.getOrDefault(number, Assignment.of(List.of()));
+            Set<Integer> replicas = new LinkedHashSet<>(assignment.replicas());
+            replicas.addAll(state.isr());
+            if (state.isr().isEmpty() && state.lastInSync().stream().noneMatch(replicas::contains)) {
+                replicas.addAll(state.lastInSync());
+            }
+            if (!named.containsKey(number)) {
+                fillUp(replicas, named.values());
+            }
+            all.put(number, new Assignment(List.copyOf(replicas), assignment.adding(), assignment.removing()));
+        });
+        return all;
+    }
+
+    /** Adds brokers of the other partitions, up to their replication factor: no state names a replica that lags. */
+    private static void fillUp(Set<Integer> replicas, Collection<Assignment> others) {
+        int factor = others.iterator().next().replicas().size();
+        Iterator<Integer> brokers =
+                others.stream().flatMap(other -> other.replicas().stream()).iterator();
+        while (replicas.size() < factor && brokers.hasNext()) {
+            replicas.add(brokers.next());
+        }
+    }
+
+    private static TopicImage add(Decision.Builder builder, StoredTopic stored, TopicNode node) {
+        Uuid id = Objects.requireNonNull(node.id());
         int version = stored.version();
-        if (id == null) {
-            id = TopicCreation.newTopicId(random);
-            builder.write(StoreOp.set(
-                    StorePaths.topic(stored.name()), new TopicNode(id, node.assignments()).encode(), version));
+        if (!node.equals(stored.node())) {
+            builder.write(StoreOp.set(StorePaths.topic(stored.name()), node.encode(), version));
             version++;
         }
         TopicImage assigned = TopicImage.assigned(stored.name(), id, version, node.assignments());

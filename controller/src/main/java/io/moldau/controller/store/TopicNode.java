@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code /brokers/topics/<t>}: the replicas of a topic's partitions. Written in version 3, read from 1 on.
  *
- * @param id null when an old broker created the topic without one: the controller assigns it
+ * @param id null when an old broker created the topic without one, or an old tool has rewritten the node
  */
 public record TopicNode(@Nullable Uuid id, Map<Integer, Assignment> assignments) {
 
@@ -45,15 +45,19 @@ public record TopicNode(@Nullable Uuid id, Map<Integer, Assignment> assignments)
         Map<Integer, Assignment> assignments = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : root.path("partitions").properties()) {
             String key = entry.getKey();
+            List<Integer> replicas = Json.intList(what, entry.getValue());
+            if (replicas.isEmpty() || replicas.stream().distinct().count() < replicas.size()) {
+                throw new MalformedNodeException(
+                        what + " has a partition without replicas, or with the same one twice");
+            }
             assignments.put(
                     partitionNumber(what, key),
                     new Assignment(
-                            Json.intList(what, entry.getValue()),
-                            optionalInts(what, adding.path(key)),
-                            optionalInts(what, removing.path(key))));
+                            replicas, optionalInts(what, adding.path(key)), optionalInts(what, removing.path(key))));
         }
         JsonNode id = root.path("topic_id");
-        return new TopicNode(id.isTextual() ? uuid(what, id.textValue()) : null, assignments);
+        Uuid topicId = id.isTextual() ? uuid(what, id.textValue()) : null;
+        return new TopicNode(Uuid.ZERO.equals(topicId) ? null : topicId, assignments);
     }
 
     private static List<Integer> optionalInts(String what, JsonNode node) {

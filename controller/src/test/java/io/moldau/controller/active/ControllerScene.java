@@ -18,6 +18,7 @@ import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
@@ -40,6 +41,7 @@ abstract class ControllerScene {
         final ManualLoop loop;
         final MemoryStore store;
         final FakeBrokers brokers;
+        final Alarms alarms = new Alarms();
         final Controller controller;
         final BrokerRegistrar registrar;
         final ConfigFeed configs;
@@ -61,7 +63,8 @@ abstract class ControllerScene {
                     id,
                     "cluster",
                     LeaderPolicy.NO_AUTO_REBALANCE,
-                    Map.of("grown", 3)));
+                    Map.of("grown", 3),
+                    alarms));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(
                     List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host" + id, 9092)),

@@ -2,6 +2,7 @@ package io.moldau.controller.active;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.policy.StoredTopic;
@@ -28,7 +29,11 @@ class StandbyTopicsTest extends StoreFixture {
     @BeforeEach
     void standBy() {
         for (String topic : List.of("a", "b")) {
-            write(other, StoreOp.create(StorePaths.topic(topic), new TopicNode(null, Map.of()).encode()));
+            write(
+                    other,
+                    StoreOp.create(
+                            StorePaths.topic(topic),
+                            new TopicNode(null, Map.of(0, Assignment.of(List.of(1)))).encode()));
             write(other, StoreOp.create(StorePaths.partitions(topic), StoreOp.NO_DATA));
             addPartition(topic, 0);
         }
