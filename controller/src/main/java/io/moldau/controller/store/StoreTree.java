@@ -35,7 +35,7 @@ public final class StoreTree {
                             StorePaths.TOKEN_ROOT,
                             "/feature",
                             "/moldau",
-                            "/moldau_witness"))
+                            WitnessNode.PARENT))
             .flatMap(List::stream)
             .filter(path -> parentOf(path).isEmpty() && !path.equals(parentOf(StorePaths.CLUSTER_ID)))
             .distinct()
