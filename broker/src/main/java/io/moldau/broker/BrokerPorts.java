@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * @param heapBytes the memory the broker may use
  * @param exit ends the process at once, for the given reason: the broker can no longer do any useful work
  * @param logLevels of this process
+ * @param holds tokens for what only one live process can have, such as the lock of a log directory; a registration
+ *     with one of them is that of a dead process
  * @param alarms of this broker; its caller may raise some as well
  */
 public record BrokerPorts(
@@ -63,9 +65,10 @@ public record BrokerPorts(
         long heapBytes,
         Consumer<String> exit,
         LogLevels logLevels,
+        List<String> holds,
         Alarms alarms) {
 
-    /** Ports for a caller that raises no alarms itself. */
+    /** Ports for a caller that raises no alarms itself, and runs one broker on a machine. */
     public BrokerPorts(
             Clock clock,
             RandomGenerator random,
@@ -108,6 +111,7 @@ public record BrokerPorts(
                 heapBytes,
                 exit,
                 logLevels,
+                List.of(bootId),
                 new Alarms());
     }
 
@@ -139,6 +143,7 @@ public record BrokerPorts(
                 heapBytes,
                 exit,
                 logLevels,
+                holds,
                 alarms);
     }
 }

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param jmxPort where the broker's metrics are served, or -1
  * @param lostWrites whether replicas may lack acknowledged records; written until a controller has removed them from
  *     every ISR
+ * @param holds tokens for what only one live process can have; empty in the registrations of Kafka and early versions
  */
 public record BrokerNode(
-        List<Endpoint> endpoints, @Nullable String rack, int jmxPort, long timestampMs, boolean lostWrites) {
+        List<Endpoint> endpoints,
+        @Nullable String rack,
+        int jmxPort,
+        long timestampMs,
+        boolean lostWrites,
+        List<String> holds) {
 
     /** Kafka has no such field and ignores it. */
     private static final String LOST_WRITES = "moldau_lost_writes";
@@ -37,12 +43,27 @@ public record BrokerNode(
      */
     private static final String TRANSACTION_VERSION = "moldau_transaction_version";
 
+    /** Kafka has no such field and ignores it. */
+    private static final String HOLDS = "moldau_holds";
+
     private static final int CURRENT_TRANSACTION_VERSION = 2;
 
     private static final Pattern ENDPOINT = Pattern.compile("^(.*)://\\[?([0-9a-zA-Z\\-%._:]*)\\]?:(-?[0-9]+)$");
 
     public BrokerNode {
         endpoints = List.copyOf(endpoints);
+        holds = List.copyOf(holds);
+    }
+
+    /** The registration of a process that names nothing that it holds. */
+    public BrokerNode(
+            List<Endpoint> endpoints, @Nullable String rack, int jmxPort, long timestampMs, boolean lostWrites) {
+        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of());
+    }
+
+    /** The same registration, of a process that holds these. */
+    public BrokerNode withHolds(List<String> tokens) {
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens);
     }
 
     /** The registration of a broker that lost no writes. */
@@ -52,7 +73,7 @@ public record BrokerNode(
 
     /** The same registration without lost writes. */
     public BrokerNode withoutLostWrites() {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds);
     }
 
     public byte[] encode() {
@@ -79,7 +100,26 @@ public record BrokerNode(
         if (lostWrites) {
             root.put(LOST_WRITES, true);
         }
+        if (!holds.isEmpty()) {
+            holds.forEach(root.putArray(HOLDS)::add);
+        }
         return Json.bytes(root);
+    }
+
+    /**
+     * Whether the process that wrote a registration had something that this process holds now: then it is this process,
+     * or a dead one.
+     *
+     * @throws MalformedNodeException if the node is no JSON object
+     */
+    public boolean sharesAHoldWith(StoredNode other) {
+        for (JsonNode token :
+                Json.parse("registration of a broker", other.data()).path(HOLDS)) {
+            if (holds.contains(token.asText())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Reads the registration of broker {@code id}; the broker epoch is the transaction that created the node. */
