@@ -16,7 +16,8 @@ public sealed interface SessionEvent {
 
     /**
      * The session ended: its watches are gone, and its ephemeral nodes are deleted or will be soon. A process that
-     * cannot reach the store abandons the session by itself, so that the next session may still find those nodes.
+     * cannot reach the store reports this by itself. If the store has kept the session, {@link Established} then has
+     * the same id, and finds those nodes as its own.
      */
     record Lost() implements SessionEvent {}
 

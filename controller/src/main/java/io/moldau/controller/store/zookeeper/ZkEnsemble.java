@@ -13,6 +13,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
@@ -93,15 +94,47 @@ public final class ZkEnsemble {
 
     /** A new client, which connects in the background and does not apply the chroot. The caller closes it. */
     public ZooKeeper connect(int sessionTimeoutMs, Watcher watcher) throws IOException {
+        return connect(sessionTimeoutMs, watcher, null);
+    }
+
+    /** @param session to continue; null for a new one */
+    Handle connect(int sessionTimeoutMs, Watcher watcher, ZkClient.@Nullable Session session) throws IOException {
         StaticHostProvider hosts = new StaticHostProvider(
                 new ConnectStringParser(address.servers()).getServerAddresses(),
                 client.getBoolean(ZKClientConfig.SECURE_CLIENT) ? ZkTls::resolve : InetAddress::getAllByName);
-        ZooKeeper connection = new ZooKeeper(address.servers(), sessionTimeoutMs, watcher, false, hosts, client);
+        Handle connection = session == null
+                ? new Handle(address.servers(), sessionTimeoutMs, watcher, hosts, client)
+                : new Handle(address.servers(), sessionTimeoutMs, watcher, hosts, client, session);
         String secret = EmbeddedSecret.of(address);
         if (secret != null) {
             connection.addAuthInfo(EmbeddedSecret.SCHEME, secret.getBytes(StandardCharsets.UTF_8));
         }
         return connection;
+    }
+
+    /** A client that shows the latest transaction that it has seen. */
+    @SuppressWarnings("try") // ZooKeeper's own close throws InterruptedException
+    static final class Handle extends ZooKeeper {
+
+        private Handle(String servers, int timeoutMs, Watcher watcher, HostProvider hosts, ZKClientConfig config)
+                throws IOException {
+            super(servers, timeoutMs, watcher, false, hosts, config);
+        }
+
+        private Handle(
+                String servers,
+                int timeoutMs,
+                Watcher watcher,
+                HostProvider hosts,
+                ZKClientConfig config,
+                ZkClient.Session session)
+                throws IOException {
+            super(servers, timeoutMs, watcher, session.id(), session.password(), false, hosts, config);
+        }
+
+        long lastZxid() {
+            return cnxn.getLastZxid();
+        }
     }
 
     /** The ACLs that Kafka gives a new node with this path below the chroot. */

@@ -33,6 +33,7 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link MetadataStore} on ZooKeeper. Lives on one loop, which runs Curator's callbacks as well, so that no code of
@@ -49,8 +50,10 @@ public final class ZkMetadataStore implements MetadataStore {
     private final ZkEnsemble ensemble;
     private final ZkAddress address;
     private final CuratorFramework client;
-    /** How many clients of ZooKeeper Curator has made, one for each session. */
+    /** How many clients of ZooKeeper Curator has made. */
     private final AtomicInteger connections = new AtomicInteger();
+
+    private volatile @Nullable ZkClient current;
 
     private volatile ZkSession session;
 
@@ -76,7 +79,7 @@ public final class ZkMetadataStore implements MetadataStore {
 
     private ZooKeeper connect(int sessionTimeoutMs, Watcher curator) throws IOException {
         int connection = connections.incrementAndGet();
-        return ensemble.connect(sessionTimeoutMs, event -> {
+        Watcher watcher = event -> {
             curator.process(event);
             if (event.getState() == KeeperState.SaslAuthenticated) {
                 session.onAuthentication(true);
@@ -84,7 +87,10 @@ public final class ZkMetadataStore implements MetadataStore {
                 session.onAuthentication(false);
                 replaceLater(connection, curator);
             }
-        });
+        };
+        ZkClient next = ZkClient.connect(ensemble, sessionTimeoutMs, watcher, current);
+        current = next;
+        return next.handle();
     }
 
     /**

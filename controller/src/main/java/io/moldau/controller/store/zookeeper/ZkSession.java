@@ -79,9 +79,9 @@ final class ZkSession implements ConnectionStateListener {
             return;
         }
         onLost();
+        LOG.info("session 0x{} with ZooKeeper {}", Long.toHexString(id), id == sessionId ? "continued" : "established");
         sessionId = id;
         alive = true;
-        LOG.info("session 0x{} with ZooKeeper established", Long.toHexString(id));
         listener.accept(new SessionEvent.Established(id));
     }
 

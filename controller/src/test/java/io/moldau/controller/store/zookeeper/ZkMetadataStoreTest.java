@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.apache.curator.test.KillSession;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test has a chroot of its own on one server, which tests the chroot as well. */
+@SuppressWarnings("try") // ZooKeeper's close throws InterruptedException
 class ZkMetadataStoreTest extends MetadataStoreContract {
 
     /** The longest that the server grants: no session ends because the machine is busy. */
@@ -109,16 +109,22 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
         long before = store.sessionId();
         try {
             ZooKeeper client = store.client().getZookeeperClient().getZooKeeper();
+            // The server ends a session when another client closes it; the two take it from each other until then.
             byte[] password = client.getSessionPasswd();
-            KillSession.kill(client);
+            await(() -> close(before, password));
             await(() -> store.sessionId() != before);
-            // That ends the session in the client only. The server ends it when another client closes it.
-            ZooKeeper successor =
-                    new ZooKeeper(server.address().servers(), SESSION_TIMEOUT_MS, event -> {}, before, password);
-            await(() ->
-                    successor.getState().isConnected() || !successor.getState().isAlive());
-            successor.close();
         } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Whether the session has ended. */
+    private boolean close(long session, byte[] password) {
+        try (ZooKeeper other =
+                new ZooKeeper(server.address().servers(), SESSION_TIMEOUT_MS, event -> {}, session, password)) {
+            await(() -> other.getState().isConnected() || !other.getState().isAlive());
+            return !other.getState().isAlive();
+        } catch (IOException | InterruptedException e) {
             throw new AssertionError(e);
         }
     }
