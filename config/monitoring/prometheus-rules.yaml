@@ -16,7 +16,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster has {{ $value }} controllers instead of one"
-          action: "Check that every broker reaches ZooKeeper"
+          action: "Check that every broker reaches ZooKeeper or the quorum"
       - alert: BrokerGone
         expr: sum by (job) (kafka_brokers) < max_over_time(sum by (job) (kafka_brokers)[1h:1m])
         for: 2m
@@ -24,6 +24,27 @@ groups:
         annotations:
           summary: "Only {{ $value }} brokers are live, fewer than within the last hour"
           action: "Start the missing broker; its server.log says why it ended"
+      - alert: BrokerDown
+        expr: up == 0 and on (job, instance) count_over_time(moldau_alarms_count[1h])
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has answered within the last hour, and does not now"
+          action: "Start the broker; its server.log says why it ended"
+      - alert: BrokerNotReady
+        expr: moldau_alarms_level >= 2
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready: alarm {{ $labels.alarm }}"
+          action: "moldau cluster health, or the broker's /health/ready, says what is wrong and what to do"
+      - alert: BrokerAlarm
+        expr: moldau_alarms_level == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} needs an operator: alarm {{ $labels.alarm }}"
+          action: "moldau cluster health, or the broker's /health/ready, says what is wrong and what to do"
       - alert: BelowMinInSyncReplicas
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 1m
@@ -39,12 +60,29 @@ groups:
           summary: "{{ $value }} partitions that {{ $labels.instance }} leads miss a replica in the ISR"
           action: "Look for a broker that is down or overloaded"
       - alert: ZooKeeperSlow
-        expr: kafka_server_zookeeperclientmetrics_zookeeperrequestlatencyms{quantile="0.50"} > 10
+        expr: kafka_server_zookeeperclientmetrics_zookeeperrequestlatencyms{quantile=~"0.50?"} > 10
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "ZooKeeper takes {{ $value }} ms for half of the requests of {{ $labels.instance }}"
           action: "Look at the disks and the load of the ZooKeeper servers"
+
+  - name: quorum
+    rules:
+      - alert: VotersOffline
+        expr: max by (job) (kafka_server_raft_metrics_number_of_offline_voters) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} voters of the quorum are down, or have lost their log"
+          action: "moldau quorum status shows which; start them, and after a new disk: moldau quorum add ID"
+      - alert: QuorumWithoutLeader
+        expr: kafka_server_raft_metrics_current_leader == -1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader of the quorum"
+          action: "Start a majority of the voters; if their disks are gone: moldau recover"
 
   - name: disks
     rules:
@@ -53,14 +91,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} log directories of {{ $labels.instance }} failed"
-          action: "Replace the disk and restart the broker; it copies the replicas from the other brokers"
+          action: "Repair or replace the disk and restart the broker; keep the old disk while a partition has no leader"
       - alert: DiskAlmostFull
         expr: moldau_log_dir_free_bytes < 5 * 2^30
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.logDirectory }} on {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
-          action: "Shorten the retention of the largest topics, or add disk space"
+          action: "Add disk space, or move replicas to other brokers; moldau doctor names the largest topic"
 
   - name: traffic
     rules:

@@ -19,6 +19,7 @@ import io.moldau.protocol.message.DescribeConfigsResponse;
 import io.moldau.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataResponse;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.transport.ConnectionRefusedException;
 import io.moldau.protocol.transport.client.ClientRuntime;
@@ -47,12 +48,30 @@ final class ClusterProbes implements ProbeAdmin {
     private static final Pattern OTHER_ID = Pattern.compile("expected (\\d+)");
 
     private record Identity(
-            @Nullable Integer broker, @Nullable Long aheadMs, long roundTripMs) {}
+            @Nullable Integer broker,
+            @Nullable Long aheadMs,
+            long roundTripMs,
+            List<Alarm> alarms,
+            List<BrokerDescription> formerBrokers) {}
 
     private final ClientRuntime runtime;
 
-    ClusterProbes(ClientRuntime runtime) {
+    private final List<HostPort> bootstrap;
+
+    ClusterProbes(ClientRuntime runtime, List<HostPort> bootstrap) {
         this.runtime = runtime;
+        this.bootstrap = bootstrap;
+    }
+
+    ClusterProbes(ClientRuntime runtime) {
+        this(runtime, List.of());
+    }
+
+    @Override
+    public List<BrokerDescription> bootstrapServers() {
+        return bootstrap.stream()
+                .map(server -> new BrokerDescription(-1, server.host(), server.port(), null))
+                .toList();
     }
 
     @Override
@@ -75,27 +94,33 @@ final class ClusterProbes implements ProbeAdmin {
                 .whenComplete((probe, failure) -> runtime.loop().execute(client::close));
     }
 
+    /** Metadata comes last: a broker that is cut off from its cluster closes the connection, and its alarms say why. */
     private CompletableFuture<Probe> query(RequestRouter router, int expectedId) {
         MetadataRequest cluster = MetadataRequest.builder().topics(List.of()).build();
         return router.sendToAny(ApiVersionsRequest.builder().build(), ApiVersionsResponse.class)
-                .thenCompose(versions -> router.sendToAny(cluster, MetadataResponse.class)
-                        .thenCombine(
-                                identity(router, expectedId),
-                                (metadata, identity) -> toProbe(versions, metadata, identity)));
+                .thenCompose(versions -> identity(router, expectedId)
+                        .thenCompose(identity -> router.sendToAny(cluster, MetadataResponse.class)
+                                .thenApply(metadata -> toProbe(versions, metadata, identity))
+                                .exceptionallyCompose(failure -> identity.alarms()
+                                                .isEmpty()
+                                        ? CompletableFuture.failedFuture(failure)
+                                        : CompletableFuture.completedFuture(toProbe(versions, null, identity)))));
     }
 
-    private static Probe toProbe(ApiVersionsResponse versions, MetadataResponse metadata, Identity identity) {
+    private static Probe toProbe(ApiVersionsResponse versions, @Nullable MetadataResponse metadata, Identity identity) {
         boolean kraft = versions.finalizedFeatures().stream()
                 .anyMatch(feature -> feature.name().equals(KRAFT));
         return new Answered(
                 identity.broker(),
-                metadata.clusterId(),
-                kraft ? null : metadata.controllerId(),
+                metadata == null ? null : metadata.clusterId(),
+                kraft || metadata == null ? null : metadata.controllerId(),
                 versions.apiKeys().stream()
                         .collect(Collectors.toMap(
                                 api -> (int) api.apiKey(), api -> new Versions(api.minVersion(), api.maxVersion()))),
                 identity.aheadMs(),
-                identity.roundTripMs());
+                identity.roundTripMs(),
+                identity.alarms(),
+                identity.formerBrokers());
     }
 
     /**
@@ -112,10 +137,23 @@ final class ClusterProbes implements ProbeAdmin {
                     }
                     long roundTripMs = clock.monotonicMs() - sentMs;
                     return new Identity(
-                            answer.brokerId(), answer.wallClockMs() - (clock.wallMs() - roundTripMs / 2), roundTripMs);
+                            answer.brokerId(),
+                            answer.wallClockMs() - (clock.wallMs() - roundTripMs / 2),
+                            roundTripMs,
+                            answer.alarms().stream()
+                                    .map(alarm -> new Alarm(
+                                            alarm.name(),
+                                            Alarm.Level.of(alarm.level()),
+                                            alarm.problem(),
+                                            alarm.remedy()))
+                                    .toList(),
+                            answer.formerBrokers().stream()
+                                    .map(former -> new BrokerDescription(
+                                            former.brokerId(), former.host(), former.port(), null))
+                                    .toList());
                 })
-                .exceptionallyCompose(isKafkaOrDenies ->
-                        idFromSettings(router, expectedId).thenApply(id -> new Identity(id, null, 0)));
+                .exceptionallyCompose(isKafkaOrDenies -> idFromSettings(router, expectedId)
+                        .thenApply(id -> new Identity(id, null, 0, List.of(), List.of())));
     }
 
     private static CompletableFuture<@Nullable Integer> idFromSettings(RequestRouter router, int expectedId) {

@@ -1,5 +1,8 @@
 package io.moldau.admin;
 
+import io.moldau.admin.ClusterDescription.BrokerDescription;
+import io.moldau.protocol.runtime.Alarm;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ public sealed interface Probe {
      * @param aheadMs how far its clock is ahead of this machine's, negative if it is behind; null from Kafka brokers,
      *     which do not report it
      * @param roundTripMs how long that answer took: the error of {@code aheadMs} is at most half of it
+     * @param alarms those that the broker has raised; none from Kafka brokers, and for a user who may not describe the
+     *     cluster
+     * @param formerBrokers the last addresses of the brokers that it has seen live, and that are not live now
      */
     record Answered(
             @Nullable Integer broker,
@@ -24,8 +30,27 @@ public sealed interface Probe {
             @Nullable Integer controller,
             Map<Integer, Versions> apis,
             @Nullable Long aheadMs,
-            long roundTripMs)
-            implements Probe {}
+            long roundTripMs,
+            List<Alarm> alarms,
+            List<BrokerDescription> formerBrokers)
+            implements Probe {
+
+        /** The answer of a broker without alarms, which knows of no former brokers. */
+        public Answered(
+                @Nullable Integer broker,
+                @Nullable String cluster,
+                @Nullable Integer controller,
+                Map<Integer, Versions> apis,
+                @Nullable Long aheadMs,
+                long roundTripMs) {
+            this(broker, cluster, controller, apis, aheadMs, roundTripMs, List.of(), List.of());
+        }
+
+        /** A copy with other alarms. */
+        public Answered withAlarms(List<Alarm> others) {
+            return new Answered(broker, cluster, controller, apis, aheadMs, roundTripMs, others, formerBrokers);
+        }
+    }
 
     /** The versions of an API from the lowest to the highest. */
     record Versions(int lowest, int highest) {}

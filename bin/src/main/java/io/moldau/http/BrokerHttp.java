@@ -191,7 +191,7 @@ public final class BrokerHttp implements AutoCloseable {
         if (client == null) {
             throw new HttpException(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    Objects.requireNonNullElse(noAccess, String.join("; ", state().reasons())));
+                    Objects.requireNonNullElse(noAccess, String.join("; ", state().allReasons())));
         }
         return client;
     }
@@ -202,7 +202,12 @@ public final class BrokerHttp implements AutoCloseable {
             return new Health.State(null, List.of("the broker is connecting to the metadata store"), 0, 0);
         }
         OpeningProgress progress = current.openingProgress();
-        return new Health.State(current.id(), reasons(current, progress), progress.opened(), progress.logs());
+        return new Health.State(
+                current.id(),
+                reasons(current, progress),
+                progress.opened(),
+                progress.logs(),
+                current.monitoring().alarms().raised());
     }
 
     private List<String> reasons(Broker current, OpeningProgress progress) {

@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.audit.Auditor;
+import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.group.GroupMetric;
 import io.moldau.broker.group.GroupShard;
@@ -18,6 +19,7 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.metrics.Distribution;
+import io.moldau.protocol.runtime.Alarms;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -25,8 +27,9 @@ import java.util.function.BooleanSupplier;
  *
  * @param snapshots the state of the broker
  * @param metrics its metrics, whose rates need {@link BrokerMetrics#tick ticks}
+ * @param alarms the conditions that an operator has to know of
  */
-public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
+public record Monitoring(Snapshots snapshots, BrokerMetrics metrics, Alarms alarms) {
 
     /** The monitored components; see {@link MetricSources}. */
     record Parts(
@@ -80,6 +83,17 @@ public record Monitoring(Snapshots snapshots, BrokerMetrics metrics) {
                 config.transactions().maxTimeoutMs(),
                 parts.stopping(),
                 ports.disks().stream().map(Disk::name).toList()));
-        return new Monitoring(snapshots, metrics);
+        metrics.addAlarms(ports.alarms(), MembershipAlarms.NAMES);
+        MembershipAlarms.start(
+                ports.store(),
+                ports.controllerLoop(),
+                ports.alarms(),
+                new MembershipAlarms.Sources(
+                        parts.store()::isConnected,
+                        () -> parts.metadata().brokerEpoch() >= 0,
+                        () -> parts.metadata().image().controllerId(),
+                        parts.stopping()),
+                config.sessionTimeoutMs());
+        return new Monitoring(snapshots, metrics, ports.alarms());
     }
 }

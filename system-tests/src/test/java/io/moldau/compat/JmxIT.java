@@ -316,6 +316,7 @@ class JmxIT {
             Set<String> read = METRIC.matcher(Files.readString(Path.of("..", "config", "monitoring", file)))
                     .results()
                     .map(MatchResult::group)
+                    .filter(name -> !name.startsWith("kafka_server_raft_metrics_")) // this broker has no quorum
                     .collect(Collectors.toSet());
             assertThat(read).as(file).hasSizeGreaterThan(5).isSubsetOf(present);
         }

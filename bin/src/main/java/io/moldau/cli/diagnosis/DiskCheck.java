@@ -26,8 +26,7 @@ enum DiskCheck implements Check {
                             where(directory) + ": " + freePercent + " % of the disk are free, "
                                     + gigabytes(directory.usableBytes()),
                             "a broker whose disk is full stops accepting records",
-                            "free other files, or keep less: moldau config set retention.ms=86400000 --topic "
-                                    + largest(directory));
+                            "free files that are no logs, " + moreRoom(directory));
                 }
             }
         }
@@ -43,8 +42,7 @@ enum DiskCheck implements Check {
                             where(directory) + ": at the rate of the last day the disk is full in " + hours
                                     + " hours, before retention deletes enough",
                             "a broker whose disk is full stops accepting records",
-                            "add disks or brokers, or keep less: moldau config set retention.ms=86400000 --topic "
-                                    + largest(directory));
+                            moreRoom(directory));
                 }
             }
         }
@@ -78,6 +76,12 @@ enum DiskCheck implements Check {
 
     private static String gigabytes(long bytes) {
         return bytes / 1_000_000_000 + " GB";
+    }
+
+    /** Names no command that deletes records: only the owner of a topic knows which may go. */
+    private static String moreRoom(LogDirDescription directory) {
+        return "enlarge the disk, or move replicas to other brokers: moldau partition reassign; the largest log there is"
+                + " of topic " + largest(directory);
     }
 
     private static String largest(LogDirDescription directory) {

@@ -2,6 +2,7 @@ package io.moldau.cli.diagnosis;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
+import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.GroupListing;
@@ -20,6 +21,7 @@ import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,35 +89,69 @@ final class FactCollector {
      * @throws UnreachableException if no broker answers
      */
     Facts collect(Set<String> topicKeys) {
-        ClusterDescription cluster = ClusterOptions.await(admin.cluster());
-        Map<Integer, CompletableFuture<Probe>> pendingProbes = new TreeMap<>();
-        cluster.brokers()
-                .forEach(broker -> pendingProbes.put(broker.id(), admin.probes().probe(broker)));
+        Facts facts = sample(topicKeys);
+        if (!facts.missingLogs().isEmpty()) {
+            // The metadata of a new topic is a moment ahead of its logs.
+            pause.sleep(SAMPLE_INTERVAL);
+            gaps.clear();
+            return sample(topicKeys);
+        }
+        return facts;
+    }
+
+    private Facts sample(Set<String> topicKeys) {
+        ClusterDescription cluster;
+        try {
+            cluster = ClusterOptions.await(admin.cluster());
+        } catch (ApiException | UnreachableException e) {
+            return alarmsOnly(e);
+        }
         CompletableFuture<Map<ConfigResource, List<ConfigValue>>> topics = admin.configs()
                 .describe(
                         cluster.topics().stream()
                                 .map(topic -> ConfigResource.topic(topic.name()))
                                 .toList(),
                         topicKeys);
-        Map<Integer, Probe> probes = new TreeMap<>();
-        pendingProbes.forEach((id, probe) -> probes.put(id, ClusterOptions.await(probe)));
-        List<Integer> reachableBrokers = reachableBrokers(probes);
+        Map<Integer, Probe> probes = BrokerSurvey.of(admin.probes(), cluster);
+        List<Integer> reachableBrokers = reachableBrokers(cluster, probes);
         QuorumFacts quorum = awaitOr("the state of the quorum", quorum(), QuorumFacts.NONE);
-        Map<TopicPartition, Reassignment> reassignments = cluster.controller() < 0 || quorum.lacksLeader()
-                ? Map.of()
-                : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
+        Map<TopicPartition, Reassignment> reassignments =
+                cluster.controller() < 0 || quorum.lacksLeader() || !isReady(probes.get(cluster.controller()))
+                        ? Map.of()
+                        : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
         Map<String, Map<String, ConfigValue>> topicSettings = new HashMap<>();
         awaitOr("the settings of topics", topics, Map.<ConfigResource, List<ConfigValue>>of())
                 .forEach((topic, values) -> topicSettings.put(topic.name(), byKey(values)));
+        List<LaggingReplica> lagging = laggingReplicas(cluster, reachableBrokers);
         return Facts.of(
                 clock.instant(),
-                cluster,
+                lagging.isEmpty() ? cluster : awaitOr("which replicas have joined their ISR", admin.cluster(), cluster),
                 probes,
                 reassignments,
-                laggingReplicas(cluster, reachableBrokers),
+                lagging,
                 directories(reachableBrokers),
                 new ClusterSettings(topicSettings, Map.of()),
                 quorum);
+    }
+
+    /** A broker that is cut off from its cluster does not describe it, but its alarms say why. */
+    private Facts alarmsOnly(RuntimeException failure) {
+        Map<Integer, Probe> probes = BrokerSurvey.ofBootstrapServers(admin.probes());
+        if (probes.values().stream()
+                .noneMatch(probe ->
+                        probe instanceof Answered answered && !answered.alarms().isEmpty())) {
+            throw failure;
+        }
+        gaps.add("cannot find out the brokers and topics: no bootstrap server gives them");
+        return Facts.of(
+                clock.instant(),
+                new ClusterDescription(null, -1, List.of(), List.of()),
+                probes,
+                Map.of(),
+                List.of(),
+                List.of(),
+                new ClusterSettings(Map.of(), Map.of()),
+                QuorumFacts.NONE);
     }
 
     private CompletableFuture<QuorumFacts> quorum() {
@@ -128,12 +164,18 @@ final class FactCollector {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** A request to a controller that is not ready would wait until its timeout. */
+    private static boolean isReady(@Nullable Probe probe) {
+        return !(probe instanceof Answered answered)
+                || answered.alarms().stream().allMatch(alarm -> alarm.level() == Alarm.Level.WARNING);
+    }
+
     /** The reachable brokers; a request to any other would time out. */
-    private static List<Integer> reachableBrokers(Map<Integer, Probe> probes) {
-        return probes.entrySet().stream()
-                .filter(probe -> probe.getValue() instanceof Answered answered
-                        && (answered.broker() == null || answered.broker().equals(probe.getKey())))
-                .map(Map.Entry::getKey)
+    private static List<Integer> reachableBrokers(ClusterDescription cluster, Map<Integer, Probe> probes) {
+        return cluster.brokers().stream()
+                .map(BrokerDescription::id)
+                .filter(id -> probes.get(id) instanceof Answered answered
+                        && (answered.broker() == null || answered.broker().equals(id)))
                 .toList();
     }
 
@@ -144,7 +186,10 @@ final class FactCollector {
      */
     Facts collectAll(boolean remote) {
         Facts now = collect(TOPIC_KEYS);
-        List<Integer> reachableBrokers = reachableBrokers(now.probes());
+        if (!now.isDescribed()) {
+            return now;
+        }
+        List<Integer> reachableBrokers = reachableBrokers(now.cluster(), now.probes());
         Map<TopicPartition, PartitionDescription> partitions = now.partitions();
         List<TopicPartition> led = partitions.entrySet().stream()
                 .filter(partition ->
@@ -243,7 +288,7 @@ final class FactCollector {
 
     /** Takes two samples of the replicas outside of their ISR, if there are any. */
     private List<LaggingReplica> laggingReplicas(ClusterDescription cluster, List<Integer> brokers) {
-        Set<TopicPartition> underReplicated = new TreeSet<>();
+        Map<Integer, Set<TopicPartition>> byLeader = new TreeMap<>();
         Map<Integer, List<TopicPartition>> outOfSync = new TreeMap<>();
         for (TopicDescription topic : cluster.topics()) {
             for (PartitionDescription partition : topic.partitions()) {
@@ -252,7 +297,8 @@ final class FactCollector {
                     if (!partition.inSync().contains(replica)
                             && brokers.contains(replica)
                             && brokers.contains(partition.leader())) {
-                        underReplicated.add(name);
+                        byLeader.computeIfAbsent(partition.leader(), id -> new TreeSet<>())
+                                .add(name);
                         outOfSync
                                 .computeIfAbsent(replica, id -> new ArrayList<>())
                                 .add(name);
@@ -264,10 +310,10 @@ final class FactCollector {
             return List.of();
         }
         Map<Integer, Map<TopicPartition, Long>> before = ends(outOfSync);
-        Map<TopicPartition, Long> leadersBefore = leaderEnds(underReplicated);
+        Map<TopicPartition, Long> leadersBefore = leaderEnds(byLeader);
         pause.sleep(SAMPLE_INTERVAL);
         Map<Integer, Map<TopicPartition, Long>> after = ends(outOfSync);
-        Map<TopicPartition, Long> leadersAfter = leaderEnds(underReplicated);
+        Map<TopicPartition, Long> leadersAfter = leaderEnds(byLeader);
         List<LaggingReplica> laggingReplicas = new ArrayList<>();
         after.forEach((broker, ends) -> {
             Map<TopicPartition, Long> missing = new HashMap<>();
@@ -278,28 +324,36 @@ final class FactCollector {
             });
             Map<TopicPartition, Long> sinceMs =
                     awaitOr("when the records were written", admin.logs().timestampsAt(missing), Map.of());
-            ends.forEach((name, end) -> {
-                long endBefore = before.getOrDefault(broker, Map.of()).getOrDefault(name, end);
+            for (TopicPartition name : outOfSync.getOrDefault(broker, List.of())) {
                 laggingReplicas.add(new LaggingReplica(
                         name,
                         broker,
-                        Math.max(0, leadersAfter.getOrDefault(name, end) - end),
-                        Math.max(0, leadersBefore.getOrDefault(name, endBefore) - endBefore),
+                        lag(leadersAfter.get(name), ends.get(name)),
+                        lag(
+                                leadersBefore.get(name),
+                                before.getOrDefault(broker, Map.of()).get(name)),
                         instant(sinceMs.get(name))));
-            });
+            }
         });
         return laggingReplicas;
+    }
+
+    private static long lag(@Nullable Long leaderEnd, @Nullable Long end) {
+        return leaderEnd == null || end == null ? LaggingReplica.UNKNOWN : Math.max(0, leaderEnd - end);
     }
 
     private static @Nullable Instant instant(@Nullable Long ms) {
         return ms == null || ms < 0 ? null : Instant.ofEpochMilli(ms);
     }
 
-    private Map<TopicPartition, Long> leaderEnds(Set<TopicPartition> partitions) {
-        return awaitOr("the ends of the logs", admin.logs().ends(partitions).thenApply(PartialResult::all), Map.of());
+    /** Asks each leader as a replica: a consumer's request would be repeated as long as one of them has no log. */
+    private Map<TopicPartition, Long> leaderEnds(Map<Integer, Set<TopicPartition>> byLeader) {
+        Map<TopicPartition, Long> all = new HashMap<>();
+        ends(byLeader).values().forEach(all::putAll);
+        return all;
     }
 
-    private Map<Integer, Map<TopicPartition, Long>> ends(Map<Integer, List<TopicPartition>> replicas) {
+    private Map<Integer, Map<TopicPartition, Long>> ends(Map<Integer, ? extends Collection<TopicPartition>> replicas) {
         Map<Integer, Map<TopicPartition, Long>> ends = new TreeMap<>();
         replicas.forEach((broker, names) -> ends.put(
                 broker, awaitOr("the replicas of broker " + broker, admin.logs().ends(broker, names), Map.of())));

@@ -6,20 +6,24 @@ import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster at one time, as seen from this machine. A fact that was not collected is empty: a check then
  * finds nothing.
  *
- * @param probes the answer of each live broker at its advertised address, by id
+ * @param probes the answer of each live broker at its advertised address, and of each other broker that still
+ *     runs, by id
  * @param reassignments those in progress
  * @param laggingReplicas the replicas outside of their ISR whose broker is alive
  * @param directories of the brokers that answer
@@ -85,7 +89,7 @@ public record Facts(
     /**
      * An out-of-sync follower, sampled twice.
      *
-     * @param behind its lag in records at the second sample
+     * @param behind its lag in records at the second sample; {@link #UNKNOWN} if it or its leader shows no log
      * @param previousLag its lag at the first sample
      * @param since when the first record that it lacks was written; null when that is not known
      */
@@ -96,10 +100,48 @@ public record Facts(
             long previousLag,
             @Nullable Instant since) {
 
+        static final long UNKNOWN = -1;
+
         /** Whether it made no progress between the two samples. */
         boolean isStuck() {
-            return behind > 0 && behind >= previousLag;
+            return behind == UNKNOWN || (behind > 0 && behind >= previousLag);
         }
+
+        /** Whether it had all records at both samples, so that its leader had time to take it into the ISR. */
+        boolean isKeptOut() {
+            return behind == 0 && previousLag == 0;
+        }
+    }
+
+    /** The alarms of a broker; none if it does not answer. */
+    List<Alarm> alarms(int broker) {
+        return probes.get(broker) instanceof Probe.Answered answered ? answered.alarms() : List.of();
+    }
+
+    /** Whether the broker answers, although it is not registered. */
+    boolean runsOutside(int broker) {
+        return !isLive(broker) && probes.get(broker) instanceof Probe.Answered;
+    }
+
+    /**
+     * The leaders and in-sync followers that have no log, by broker. A broker with a failed log directory is left out:
+     * it cannot say what lies there.
+     */
+    Map<Integer, List<TopicPartition>> missingLogs() {
+        Map<Integer, List<LogDirDescription>> byBroker =
+                directories.stream().collect(Collectors.groupingBy(LogDirDescription::broker));
+        byBroker.values().removeIf(all -> !all.stream().allMatch(LogDirDescription::online));
+        Map<Integer, List<TopicPartition>> missing = new TreeMap<>();
+        partitions().forEach((name, partition) -> {
+            for (int broker : partition.inSync()) {
+                List<LogDirDescription> own = byBroker.get(broker);
+                if (own != null
+                        && own.stream().noneMatch(each -> each.replicas().containsKey(name))) {
+                    missing.computeIfAbsent(broker, id -> new ArrayList<>()).add(name);
+                }
+            }
+        });
+        return missing;
     }
 
     /** A copy with the facts about ZooKeeper and this machine. */
@@ -121,8 +163,16 @@ public record Facts(
                 here);
     }
 
+    /** False if no broker gave its metadata: only their alarms are known then. */
+    boolean isDescribed() {
+        return !cluster.brokers().isEmpty();
+    }
+
     /** What was examined, in one line. */
     String summary() {
+        if (!isDescribed()) {
+            return "brokers that answer, but give no metadata";
+        }
         int brokers = cluster.brokers().size();
         return brokers + (brokers == 1 ? " broker, " : " brokers, ")
                 + partitions().size() + " partitions, "

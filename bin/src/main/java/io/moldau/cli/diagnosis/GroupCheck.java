@@ -60,7 +60,9 @@ enum GroupCheck implements Check {
                         RISK,
                         "group " + group.name() + " has no members, and " + "offsets of deleted topics only",
                         "monitors report it for ever; if a topic of that name is created again, its offsets are wrong",
-                        "moldau group delete " + Untrusted.word(group.name()));
+                        "keep the offsets if the topics are only missing, as after a loss of metadata (moldau log strays);"
+                                + " if they were deleted on purpose: moldau group delete "
+                                + Untrusted.word(group.name()));
             }
         }
     };

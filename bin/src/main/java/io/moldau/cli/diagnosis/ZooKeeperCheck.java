@@ -19,8 +19,9 @@ enum ZooKeeperCheck implements Check {
                         RISK,
                         "ZooKeeper has the state of partitions that their topics do not have: "
                                 + some(zooKeeper.strayPartitions()),
-                        "a deletion was interrupted; if the partition is created again, it begins with an old leader",
-                        "delete the nodes /brokers/topics/<topic>/partitions/<partition> with zookeeper-shell");
+                        "a deletion was interrupted, or a tool has rewritten the topic's node; if the partition is created again, it begins with an old leader",
+                        "if the topic should have these partitions, put their assignment back into its node;"
+                                + " if not, delete the nodes /brokers/topics/<topic>/partitions/<partition> with zookeeper-shell");
             }
         }
     },
@@ -39,7 +40,8 @@ enum ZooKeeperCheck implements Check {
                                     + (exists ? "" : ", and does not exist"),
                             "a topic of that name cannot be created",
                             exists
-                                    ? "start the brokers with its replicas: the deletion waits for them"
+                                    ? "start the brokers with its replicas: the deletion waits for them; for one that is"
+                                            + " gone for good, start an empty broker with its id"
                                     : "delete the node /admin/delete_topics/" + topic + " with zookeeper-shell");
                 }
             });

@@ -55,7 +55,7 @@ class ClusterHealthTest {
                 .startsWith(
                         "The cluster is broken: 1 broker, 3 partitions, controller 1",
                         "broken: orders-2: the partition has no leader")
-                .anyMatch(line -> line.startsWith("  what to do: bring back broker 1"));
+                .anyMatch(line -> line.startsWith("  what to do: broker 1 is in the ISR and runs"));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.config.ConfigSource;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.wire.Uuid;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,6 +62,9 @@ final class DescribedCluster {
     final Map<String, Long> deletions = new TreeMap<>();
     final List<String> temporaryDirectories = new ArrayList<>();
 
+    /** The logs in the directory of each broker. */
+    final Map<TopicPartition, ReplicaLog> logs = new TreeMap<>(Map.of(ORDERS, new ReplicaLog(GB, 0, false)));
+
     DescribedCluster() {
         for (int id = 1; id <= 3; id++) {
             advertise(id, "b" + id);
@@ -68,8 +72,7 @@ final class DescribedCluster {
             set(id, "offsets.topic.replication.factor", "3", ConfigSource.STATIC_BROKER_CONFIG);
             set(id, "broker.id", Integer.toString(id), ConfigSource.STATIC_BROKER_CONFIG);
             set(id, "moldau.http.port", Integer.toString(9640 + id), ConfigSource.STATIC_BROKER_CONFIG);
-            directories.add(new LogDirDescription(
-                    id, "/data/" + id, true, 1_000 * GB, 500 * GB, Map.of(ORDERS, new ReplicaLog(GB, 0, false))));
+            directories.add(new LogDirDescription(id, "/data/" + id, true, 1_000 * GB, 500 * GB, logs));
             registrations.put(id, new Registration(true, 20));
         }
         topic("orders", List.of(1, 2, 3), List.of(1, 2, 3));
@@ -83,6 +86,11 @@ final class DescribedCluster {
     /** The broker {@code by} answers at the address of the broker {@code id}. */
     void answer(int id, int by, long aheadMs) {
         probes.put(id, new Probe.Answered(by, "c", controller, Map.of(1, new Probe.Versions(0, 16)), aheadMs, 1));
+    }
+
+    void raise(int id, Alarm alarm) {
+        answer(id, id, 0);
+        probes.computeIfPresent(id, (any, probe) -> ((Probe.Answered) probe).withAlarms(List.of(alarm)));
     }
 
     /** The broker's registration has ended. */
@@ -106,6 +114,7 @@ final class DescribedCluster {
                         name.startsWith("__"),
                         List.of(new PartitionDescription(0, leader, 1, replicas, inSync))));
         set(name, "min.insync.replicas", "2");
+        logs.putIfAbsent(new TopicPartition(name, 0), new ReplicaLog(0, 0, false));
     }
 
     void set(String topic, String key, String value) {

@@ -6,6 +6,7 @@ import static io.moldau.cli.diagnosis.DescribedCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.LogDirDescription.ReplicaLog;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Answered;
@@ -20,6 +21,7 @@ import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.config.ConfigSource;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,27 @@ class FaultsTest {
 
     private static List<Fault> health() {
         return List.of(
+                fault(
+                        HealthCheck.ALARM,
+                        "a broker raises an alarm",
+                        "broker 2: a log is set aside",
+                        c -> c.raise(
+                                2, new Alarm("stray-logs", Alarm.Level.WARNING, "a log is set aside", "Look at it."))),
+                fault(
+                        HealthCheck.MISSING_LOG,
+                        "a leader has no log",
+                        "orders-0: broker 1 is the leader, but has no log",
+                        c -> c.directories.set(
+                                0,
+                                new LogDirDescription(
+                                        1,
+                                        "/data/1",
+                                        true,
+                                        1_000 * GB,
+                                        500 * GB,
+                                        Map.of(
+                                                new TopicPartition("__consumer_offsets", 0),
+                                                new ReplicaLog(0, 0, false))))),
                 fault(HealthCheck.NO_CONTROLLER, "no controller", "has no controller", c -> c.controller = -1),
                 fault(
                         HealthCheck.SEVERAL_CONTROLLERS,
@@ -241,7 +264,7 @@ class FaultsTest {
                         "a disk is almost full",
                         "broker 1, /data/1: 5 % of the disk are free",
                         c -> c.directories.set(
-                                0, new LogDirDescription(1, "/data/1", true, 1_000 * GB, 50 * GB, Map.of()))),
+                                0, new LogDirDescription(1, "/data/1", true, 1_000 * GB, 50 * GB, c.logs))),
                 fault(DiskCheck.DISK_FILLS, "retention keeps more than the disk has", "is full in 50 hours", c -> {
                     c.bytesPerHour.put(ORDERS, 10 * GB);
                     c.set("orders", "retention.ms", "604800000");

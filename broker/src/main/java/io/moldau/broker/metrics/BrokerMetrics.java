@@ -7,6 +7,7 @@ import io.moldau.broker.rules.RuleReport;
 import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.metrics.Attributes;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
@@ -52,6 +53,15 @@ public final class BrokerMetrics {
         MetricGroup group = new MetricGroup(table, "moldau", "Invariants");
         group.gauge("ViolationCount", () -> report.get().violations());
         group.gauge("Checked", () -> report.get().isComplete() ? 1 : 0);
+    }
+
+    /**
+     * Adds the gauges of the alarms.
+     *
+     * @param known the names that have a gauge from the start; the others get one at the tick after they are raised
+     */
+    public void addAlarms(Alarms alarms, List<String> known) {
+        onTick(new AlarmMetrics(alarms, known, table)::update);
     }
 
     /** The relations over these metrics and over the connections, for the catalog. */

@@ -13,10 +13,26 @@ public record Alarm(String name, Level level, String problem, String remedy) {
     /** What the condition means for the broker's clients, in rising order. */
     public enum Level {
         /** The broker serves its clients. */
-        WARNING,
+        WARNING(1),
         /** The broker is not ready: a rolling restart must not go on to the next one. */
-        UNREADY,
+        UNREADY(2),
         /** The broker is not ready, and only a restart of its process helps. */
-        RESTART
+        RESTART(3);
+
+        private final int code;
+
+        Level(int code) {
+            this.code = code;
+        }
+
+        /** The number of the level, in metrics and on the wire. */
+        public int code() {
+            return code;
+        }
+
+        /** The level with this number; the highest for that of a later release. */
+        public static Level of(int code) {
+            return code <= WARNING.code ? WARNING : code == UNREADY.code ? UNREADY : RESTART;
+        }
     }
 }

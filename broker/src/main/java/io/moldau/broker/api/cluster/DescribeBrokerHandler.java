@@ -1,27 +1,55 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeBrokerRequest;
 import io.moldau.protocol.message.DescribeBrokerResponse;
+import io.moldau.protocol.message.DescribeBrokerResponse.DescribedAlarm;
+import io.moldau.protocol.message.DescribeBrokerResponse.FormerBroker;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Answers which broker this is, its version and its time of day: a client compares them with what the cluster's
- * metadata says, and with its own clock. An API of Moldau's own, for its command line.
+ * metadata says, and with its own clock. The answer has the broker's alarms as well, and the last addresses of the
+ * brokers that are no longer live: one that still runs has an alarm that says why. An API of Moldau's own, for its
+ * command line.
  */
 public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerRequest> {
 
     private final int brokerId;
     private final Clock clock;
+    private final Alarms alarms;
+    private final Map<Integer, BrokerRegistration> everLive = new ConcurrentSkipListMap<>();
+    private volatile MetadataImage latest = MetadataImage.EMPTY;
+
+    /** On the controller loop, before the first metadata arrives. */
+    public DescribeBrokerHandler(int brokerId, Clock clock, Alarms alarms, MetadataCache metadata) {
+        this(brokerId, clock, alarms);
+        metadata.listen(image -> {
+            everLive.putAll(image.brokers());
+            latest = image;
+        });
+    }
 
     public DescribeBrokerHandler(int brokerId, Clock clock) {
+        this(brokerId, clock, new Alarms());
+    }
+
+    private DescribeBrokerHandler(int brokerId, Clock clock, Alarms alarms) {
         this.brokerId = brokerId;
         this.clock = clock;
+        this.alarms = alarms;
     }
 
     @Override
@@ -40,7 +68,20 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
                 .brokerId(brokerId)
                 .softwareVersion(ClientSoftware.VERSION)
                 .wallClockMs(clock.wallMs())
+                .alarms(alarms.raised().stream()
+                        .map(alarm -> new DescribedAlarm(
+                                alarm.name(), (byte) alarm.level().code(), alarm.problem(), alarm.remedy()))
+                        .toList())
+                .formerBrokers(formerBrokers(request.listener()))
                 .build());
+    }
+
+    private List<FormerBroker> formerBrokers(String listener) {
+        return everLive.values().stream()
+                .filter(broker -> !latest.isLive(broker.id()))
+                .flatMap(broker -> broker.endpoint(listener).stream()
+                        .map(endpoint -> new FormerBroker(broker.id(), endpoint.host(), endpoint.port())))
+                .toList();
     }
 
     @Override
