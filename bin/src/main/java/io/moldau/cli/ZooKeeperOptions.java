@@ -1,11 +1,11 @@
 package io.moldau.cli;
 
 import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +22,7 @@ public final class ZooKeeperOptions {
             names = "--zookeeper",
             paramLabel = "<host:port>",
             description =
-                    "Use the nodes in ZooKeeper: the value of zookeeper.connect, or the directory of an embedded ZooKeeper")
+                    "Use the nodes in ZooKeeper: the value of zookeeper.connect, or the log directory of a broker with an embedded ZooKeeper")
     private @Nullable String connect;
 
     @Option(
@@ -50,7 +50,8 @@ public final class ZooKeeperOptions {
             return null;
         }
         try {
-            return Files.isDirectory(Path.of(connect)) ? EmbeddedZooKeeper.find(Path.of(connect)) : external(connect);
+            Path embedded = EmbeddedDirectory.named(connect).orElse(null);
+            return embedded == null ? external(connect) : EmbeddedZooKeeper.find(embedded);
         } catch (IOException e) {
             throw new Failure("no embedded ZooKeeper of this user runs in " + connect, e);
         } catch (IllegalArgumentException e) {

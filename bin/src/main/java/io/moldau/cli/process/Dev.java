@@ -6,6 +6,7 @@ import io.moldau.cli.Failure;
 import io.moldau.cli.LogSetup;
 import io.moldau.cli.process.BrokerLauncher.RunningBroker;
 import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -106,7 +107,9 @@ public final class Dev implements Callable<Integer> {
     private void checkStore() {
         if (quorum && port == 0) {
             throw new Failure("--quorum needs a port other than 0: the voters must know each other's addresses");
-        } else if (quorum && Files.exists(Path.of(data, "logs-zookeeper"))) {
+        } else if (quorum
+                && EmbeddedDirectory.existing(List.of(Path.of(data, "logs").toString()))
+                        .isPresent()) {
             throw new Failure("the data in " + data
                     + " belongs to a cluster with ZooKeeper: leave out --quorum, or choose another --data");
         } else if (!quorum && Files.exists(Path.of(data, "logs", QuorumLog.NAME))) {

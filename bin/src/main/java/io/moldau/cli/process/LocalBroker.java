@@ -2,6 +2,8 @@ package io.moldau.cli.process;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.file.BootId;
 import io.moldau.broker.log.file.FileDisk;
@@ -17,11 +19,14 @@ import io.moldau.config.QueryConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.ZooKeeperConfig;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.http.BrokerHttp;
+import io.moldau.protocol.runtime.Alarm;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.FaultHandler;
 import io.moldau.protocol.runtime.system.NettyLoops;
 import io.moldau.protocol.runtime.system.SystemClock;
@@ -93,7 +98,7 @@ final class LocalBroker implements RunningBroker {
         this.http = http;
     }
 
-    /** Starts a broker and, when none is configured, a ZooKeeper beside its first log directory. */
+    /** Starts a broker and, when none is configured, a ZooKeeper in its first log directory. */
     static LocalBroker start(BrokerConfig config) throws IOException {
         if (hasTls(config)) {
             CipherWarmUp.start();
@@ -110,10 +115,19 @@ final class LocalBroker implements RunningBroker {
     private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http) throws IOException {
         EmbeddedZooKeeper zooKeeper =
                 config.usesZooKeeper() && config.zooKeeper().embedded() ? startZooKeeper(config) : null;
+        Alarms alarms = new Alarms();
+        if (zooKeeper != null) {
+            zooKeeper.watch(() -> alarms.raise(
+                    "embedded-zookeeper-stopped",
+                    Alarm.Level.RESTART,
+                    "the embedded ZooKeeper has stopped, as it does when it cannot write to its disk",
+                    "Make room on the volume of the log directory or repair it, as the server.log says, and restart the"
+                            + " broker."));
+        }
         NettyLoops loops = new NettyLoops(networkLoops(config), 1, NettyLoops.Placement.SHARED, END_PROCESS);
         try {
             ZkAddress address = zooKeeper == null ? configuredAddress(config.zooKeeper()) : zooKeeper.address();
-            Broker broker = Broker.start(config, ports(config, loops, address), created -> {
+            Broker broker = Broker.start(config, ports(config, loops, address, alarms), created -> {
                         if (http != null) {
                             http.watch(created);
                         }
@@ -134,12 +148,13 @@ final class LocalBroker implements RunningBroker {
         return config.servers() == null ? null : ZkAddress.parse(config.servers() + config.chroot());
     }
 
-    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address)
+    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms)
             throws IOException {
         List<Disk> disks = new ArrayList<>();
         for (String directory : config.storage().directories()) {
             disks.add(FileDisk.at(Path.of(directory)));
         }
+        String bootId = BootId.read(UUID.randomUUID().toString());
         return new BrokerPorts(
                 SystemClock.INSTANCE,
                 new SecureRandom(),
@@ -164,21 +179,49 @@ final class LocalBroker implements RunningBroker {
                                 config.zooKeeper().connectionTimeoutMs()),
                 disks,
                 LocalBroker::hostName,
-                BootId.read(UUID.randomUUID().toString()),
+                bootId,
                 JmxMetrics.port(),
                 Runtime.getRuntime().maxMemory(),
                 LocalBroker::exit,
-                new LogbackLevels());
+                new LogbackLevels(),
+                Holds.of(config, bootId),
+                alarms);
     }
 
-    /** Its data is not inside the log directory, where every directory belongs to a partition. */
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {
-        String logs = config.storage().directories().get(0);
-        Path directory = Path.of(logs + "-zookeeper");
+        List<String> logs = config.storage().directories();
         try {
+            Path directory = EmbeddedDirectory.existing(logs).orElse(null);
+            if (directory == null) {
+                requireNewCluster(logs);
+                directory = EmbeddedDirectory.inside(Path.of(logs.get(0)));
+            }
             return EmbeddedZooKeeper.start(directory, 0, isSecured(config));
         } catch (FileSystemException e) {
-            throw Failure.of("log.dirs=" + logs + ": the embedded ZooKeeper keeps its data beside it", e);
+            throw Failure.of("log.dirs=" + logs.get(0) + ": the embedded ZooKeeper keeps its data there", e);
+        }
+    }
+
+    /** An empty ZooKeeper would not admit these directories, and would hide the real one when that is back. */
+    private static void requireNewCluster(List<String> logDirectories) {
+        for (String logs : logDirectories) {
+            String clusterId = clusterId(Path.of(logs));
+            if (clusterId != null) {
+                throw new Failure(logs + " belongs to cluster " + clusterId + ", but the data of an embedded ZooKeeper"
+                        + " is neither in " + EmbeddedDirectory.inside(Path.of(logs)) + " nor in " + logs
+                        + "-zookeeper. If the cluster has a ZooKeeper or a quorum of its own, set zookeeper.connect or"
+                        + " quorum.voters. Otherwise bring that directory back; if it is lost, moldau recover rebuilds"
+                        + " the metadata from the logs");
+            }
+        }
+    }
+
+    private static @Nullable String clusterId(Path logDirectory) {
+        try {
+            MetaProperties found = MetaProperties.read(FileDisk.at(logDirectory));
+            return found == null ? null : found.clusterId();
+        } catch (IOException | MalformedFileException e) {
+            return null; // the broker reports a directory that it cannot read
         }
     }
 

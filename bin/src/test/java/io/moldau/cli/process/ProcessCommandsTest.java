@@ -116,6 +116,21 @@ class ProcessCommandsTest {
     }
 
     @Test
+    void theLogsOfAClusterGetNoNewEmbeddedZooKeeper() throws IOException {
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        Files.writeString(logs.resolve("meta.properties"), "version=0\nbroker.id=1\ncluster.id=c\n");
+        Path file = Files.writeString(directory.resolve("server.properties"), "log.dirs=" + logs + "\n");
+
+        assertThat(console.run(c -> new BrokerStart(c, BrokerLauncher.local()), file.toString()))
+                .isEqualTo(1);
+
+        assertThat(console.err())
+                .contains("belongs to cluster c", "moldau recover")
+                .doesNotContain("delete");
+        assertThat(logs.toFile().list()).containsExactly("meta.properties");
+    }
+
+    @Test
     void aLogDirectoryThatCannotBeCreatedIsNamedWithItsKey() throws IOException {
         Path logs = Files.createFile(directory.resolve("file")).resolve("logs");
         Path file = Files.writeString(directory.resolve("server.properties"), "log.dirs=" + logs + "\n");
@@ -123,8 +138,7 @@ class ProcessCommandsTest {
         assertThat(console.run(c -> new BrokerStart(c, BrokerLauncher.local()), file.toString()))
                 .isEqualTo(1);
 
-        assertThat(console.err())
-                .contains("log.dirs=" + logs + ": ", logs + "-zookeeper cannot be used: Not a directory");
+        assertThat(console.err()).contains("log.dirs=" + logs + ": ", " cannot be used: Not a directory");
     }
 
     @Test
@@ -222,6 +236,7 @@ class ProcessCommandsTest {
     @ParameterizedTest
     @CsvSource({
         "logs-zookeeper/data, --quorum, leave out --quorum",
+        "logs/__cluster_metadata-02181/data, --quorum, leave out --quorum",
         "logs/quorum.log, --brokers=3, add --quorum",
         "logs-1/quorum.log, --quorum, add --brokers"
     })

@@ -5,6 +5,7 @@ import static io.moldau.process.BrokerKind.MOLDAU;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
@@ -295,8 +296,10 @@ class SecuredZooKeeperIT {
         try (BrokerProcess broker = withScram(
                         new BrokerProcess(MOLDAU, BrokerFixture.freshDirectory("PrivateZooKeeper")), port)
                 .start()) {
-            Path directory = Path.of(broker.data() + "-zookeeper");
-            String address = Files.readAllLines(directory.resolve("access")).get(0);
+            Path directory = Path.of(broker.data().toString());
+            String address = Files.readAllLines(
+                            EmbeddedDirectory.inside(directory).resolve("access"))
+                    .get(0);
             assertThat(command(List.of("--zookeeper=" + address), "user", "list"))
                     .contains("by its directory");
             createUser("first", List.of("--zookeeper=" + directory));

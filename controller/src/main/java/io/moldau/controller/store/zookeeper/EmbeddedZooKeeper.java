@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.server.embedded.ExitHandler;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 import org.slf4j.Logger;
@@ -29,6 +31,11 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedZooKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedZooKeeper.class);
+    /** The subdirectory with the log and the snapshots. */
+    static final String DATA = "data";
+
+    private static final long WATCH_MS = 1_000;
+
     private static final String HOST = "127.0.0.1";
 
     /** Long enough for a start on a busy machine. */
@@ -51,6 +58,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     private final ZooKeeperServerEmbedded server;
     private final String connectString;
     private final FileChannel lock;
+    private volatile boolean closed;
 
     private EmbeddedZooKeeper(Path directory, ZooKeeperServerEmbedded server, String connectString, FileChannel lock) {
         this.directory = directory;
@@ -165,8 +173,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
 
     private static Properties settings(Path directory, int port, boolean isPrivate) {
         Properties settings = new Properties();
-        settings.setProperty(
-                "dataDir", directory.resolve("data").toAbsolutePath().toString());
+        settings.setProperty("dataDir", directory.resolve(DATA).toAbsolutePath().toString());
         settings.setProperty("clientPortAddress", HOST);
         settings.setProperty("clientPort", Integer.toString(port));
         settings.setProperty("tickTime", "1000");
@@ -199,9 +206,38 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         return ZkAddress.parse(connectString);
     }
 
+    /**
+     * Runs {@code onStopped} once, on another thread, if the server stops by itself, as it does when it cannot write its
+     * log. The server tells nobody, but it closes its port.
+     */
+    public void watch(Runnable onStopped) {
+        int port = Integer.parseInt(connectString.substring(connectString.lastIndexOf(':') + 1));
+        // Not the common pool, which starts a thread for each task on a small machine.
+        CompletableFuture.delayedExecutor(WATCH_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {
+                    if (closed) {
+                        return;
+                    } else if (!isFree(port)) {
+                        watch(onStopped);
+                    } else if (!closed) {
+                        onStopped.run();
+                    }
+                });
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            requireFree(port);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Stops the server; its data stays. */
     @Override
     public void close() {
+        closed = true;
         server.close();
         EmbeddedSecret.forget(address());
         try (lock) {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -35,6 +37,19 @@ class EmbeddedZooKeeperTest {
         try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, 0, false);
                 CuratorFramework client = connect(server)) {
             assertThat(client.getData().forPath("/kept")).containsExactly(42);
+        }
+    }
+
+    @Test
+    void reportsThatItHasStoppedAfterAFailedWrite() throws Exception {
+        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, 0, false)) {
+            CountDownLatch stopped = new CountDownLatch(1);
+            server.watch(stopped::countDown);
+            Files.move(directory.resolve("data"), directory.resolve("gone"));
+
+            try (CuratorFramework writesItsSession = connect(server)) {
+                assertThat(stopped.await(4, TimeUnit.MINUTES)).isTrue();
+            }
         }
     }
 
