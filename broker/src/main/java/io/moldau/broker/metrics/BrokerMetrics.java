@@ -79,7 +79,7 @@ public final class BrokerMetrics {
                         .value("high-watermark", () -> (double) view.get().appliedIndex())
                         .value("number-of-voters", () -> (double) view.get().voters())
                         .value("number-of-offline-voters", () ->
-                                (double) view.get().refusingVoters()));
+                                (double) view.get().offlineVoters()));
     }
 
     /** Runs a task with each {@link #tick}. */
