@@ -81,6 +81,8 @@ class BrokerSurveyTest implements ProbeAdmin {
         answer("clone", 1, "c", ALARMS, List.of());
         bootstrap.add(at(-1, "clone"));
 
-        assertThat(((Answered) survey().get(1)).alarms()).isEqualTo(ALARMS);
+        assertThat(survey().get(1))
+                .isInstanceOfSatisfying(
+                        Answered.class, answer -> assertThat(answer.alarms()).isEqualTo(ALARMS));
     }
 }

@@ -71,6 +71,12 @@ final class Election {
      */
     private boolean mayReplaceOwnNode;
 
+    /**
+     * The transaction that created the node which the first read found. If it is this broker's, from before a new
+     * registration in the same session, its epoch is not continued: requests of that time may still be on their way.
+     */
+    private long foundCzxid = UNKNOWN;
+
     Election(MetadataStore store, Clock clock, int brokerId, Listener listener) {
         this.store = store;
         this.clock = clock;
@@ -185,6 +191,9 @@ final class Election {
     private void onController(Optional<StoredNode> controller) {
         boolean mayReplace = mayReplaceOwnNode;
         mayReplaceOwnNode = false;
+        if (mayReplace) {
+            foundCzxid = controller.map(StoredNode::czxid).orElse((long) UNKNOWN);
+        }
         if (controller.isEmpty()) {
             readEpoch(controller);
         } else if (isOurs(controller.get())) {
@@ -258,7 +267,7 @@ final class Election {
                     && read.value()
                             .filter(node -> node.czxid() == controller.czxid())
                             .isPresent();
-            if (unchanged && !isOurs(controller)) {
+            if (unchanged && (!isOurs(controller) || controller.czxid() == foundCzxid)) {
                 run(Optional.of(controller), epochNode);
             } else if (unchanged && !(role instanceof Role.Elected)) {
                 become(new Role.Elected(new ElectedEpoch(epoch(epochNode), epochNode.version(), OptionalInt.empty())));

@@ -21,12 +21,12 @@ class DuplicateBrokerTest extends StoreFixture {
 
     private static final String PATH = "/brokers/ids/1";
 
-    private final class Process {
+    private final class Claimant {
         final Alarms alarms = new Alarms();
         final List<Outcome<BrokerRegistration>> answers = new ArrayList<>();
         final BrokerRegistrar registrar;
 
-        Process(MemoryStore session, String... holds) {
+        Claimant(MemoryStore session, String... holds) {
             registrar = new BrokerRegistrar(session, loop, 1, node().withHolds(List.of(holds)), 7_000, alarms);
             register();
         }
@@ -47,8 +47,8 @@ class DuplicateBrokerTest extends StoreFixture {
 
     @Test
     void aCloneIsRefusedAndTheLiveBrokerKeepsItsRegistration() {
-        Process live = new Process(store, "disk");
-        Process clone = new Process(other, "copy of the disk");
+        Claimant live = new Claimant(store, "disk");
+        Claimant clone = new Claimant(other, "copy of the disk");
 
         scheduler.advance(60_000);
 
@@ -63,9 +63,9 @@ class DuplicateBrokerTest extends StoreFixture {
 
     @Test
     void aProcessThatHoldsWhatAnotherHeldReplacesItAtOnce() {
-        new Process(store, "first process", "disk");
+        new Claimant(store, "first process", "disk");
 
-        Process restarted = new Process(other, "second process", "disk");
+        Claimant restarted = new Claimant(other, "second process", "disk");
 
         assertThat(restarted.answers).singleElement().matches(Outcome::isDone);
     }
@@ -73,7 +73,7 @@ class DuplicateBrokerTest extends StoreFixture {
     @Test
     void aKafkaBrokerIsWaitedForAsLongAsItsSessionLasts() {
         write(store, StoreOp.createEphemeral(PATH, node().encode()));
-        Process successor = new Process(other, "disk");
+        Claimant successor = new Claimant(other, "disk");
 
         scheduler.advance(21_000);
         assertThat(successor.answers).isEmpty();
@@ -89,12 +89,12 @@ class DuplicateBrokerTest extends StoreFixture {
     void aRegistrationWithoutASessionIsReplacedAtOnce() {
         write(store, StoreOp.create(PATH, node().encode()));
 
-        assertThat(new Process(other, "disk").answers).singleElement().matches(Outcome::isDone);
+        assertThat(new Claimant(other, "disk").answers).singleElement().matches(Outcome::isDone);
     }
 
     @Test
     void aDeletedRegistrationIsReportedAlsoAfterOtherChanges() {
-        Process live = new Process(store, "disk");
+        Claimant live = new Claimant(store, "disk");
         write(other, StoreOp.set(PATH, node().encode(), StoreOp.ANY_VERSION));
         scheduler.runReady();
         assertThat(live.answers).hasSize(1);
@@ -113,8 +113,8 @@ class DuplicateBrokerTest extends StoreFixture {
     /** A process without holds replaces a registration with its endpoints, as early versions do. */
     @Test
     void anEvictedBrokerSaysSoAndRegistersWhenTheOtherHasGone() {
-        Process live = new Process(store, "disk");
-        Process old = new Process(other);
+        Claimant live = new Claimant(store, "disk");
+        Claimant old = new Claimant(other);
 
         assertThat(live.answers).hasSize(2);
         live.register();

@@ -1,10 +1,8 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.network.Request;
-import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
@@ -16,8 +14,6 @@ import io.moldau.protocol.message.DescribeBrokerResponse.FormerBroker;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Answers which broker this is, its version and its time of day: a client compares them with what the cluster's
@@ -30,26 +26,17 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
     private final int brokerId;
     private final Clock clock;
     private final Alarms alarms;
-    private final Map<Integer, BrokerRegistration> everLive = new ConcurrentSkipListMap<>();
-    private volatile MetadataImage latest = MetadataImage.EMPTY;
+    private final FormerBrokers former;
 
-    /** On the controller loop, before the first metadata arrives. */
-    public DescribeBrokerHandler(int brokerId, Clock clock, Alarms alarms, MetadataCache metadata) {
-        this(brokerId, clock, alarms);
-        metadata.listen(image -> {
-            everLive.putAll(image.brokers());
-            latest = image;
-        });
-    }
-
-    public DescribeBrokerHandler(int brokerId, Clock clock) {
-        this(brokerId, clock, new Alarms());
-    }
-
-    private DescribeBrokerHandler(int brokerId, Clock clock, Alarms alarms) {
+    public DescribeBrokerHandler(int brokerId, Clock clock, Alarms alarms, FormerBrokers former) {
         this.brokerId = brokerId;
         this.clock = clock;
         this.alarms = alarms;
+        this.former = former;
+    }
+
+    public DescribeBrokerHandler(int brokerId, Clock clock) {
+        this(brokerId, clock, new Alarms(), new FormerBrokers());
     }
 
     @Override
@@ -77,8 +64,7 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
     }
 
     private List<FormerBroker> formerBrokers(String listener) {
-        return everLive.values().stream()
-                .filter(broker -> !latest.isLive(broker.id()))
+        return former.list().stream()
                 .flatMap(broker -> broker.endpoint(listener).stream()
                         .map(endpoint -> new FormerBroker(broker.id(), endpoint.host(), endpoint.port())))
                 .toList();

@@ -15,7 +15,8 @@ class EmbeddedDirectoryTest {
     Path root;
 
     private Path withData(String directory) throws IOException {
-        return Files.createDirectories(root.resolve(directory).resolve("data")).getParent();
+        Files.createDirectories(root.resolve(directory).resolve("data"));
+        return root.resolve(directory);
     }
 
     @Test

@@ -44,7 +44,10 @@ class ZkOutageTest {
     private final List<SessionEvent> events = new CopyOnWriteArrayList<>();
 
     private EmbeddedZooKeeper server;
+
+    @SuppressWarnings("NullAway.Init") // each test registers first
     private ZkMetadataStore store;
+
     private int port;
 
     @BeforeEach
