@@ -18,6 +18,7 @@ import io.moldau.cli.ClusterOptions;
 import io.moldau.cli.Pause;
 import io.moldau.cli.diagnosis.Facts.IdleGroup;
 import io.moldau.cli.diagnosis.Facts.LaggingReplica;
+import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -63,6 +64,7 @@ final class FactCollector {
             "retention.ms",
             "retention.bytes",
             "segment.bytes",
+            TopicConfig.UNCONFIRMED,
             ClusterSettings.LEADER_THROTTLE,
             ClusterSettings.FOLLOWER_THROTTLE);
 

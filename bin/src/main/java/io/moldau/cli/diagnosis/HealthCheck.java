@@ -8,6 +8,7 @@ import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.cli.Untrusted;
 import io.moldau.cli.diagnosis.Facts.LaggingReplica;
+import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import java.time.temporal.ChronoUnit;
@@ -277,6 +278,25 @@ enum HealthCheck implements Check {
                                             + " says, and restart the broker: it copies what it lacks from the leaders. Keep the old disk while a partition has no leader"));
         }
     },
+    UNCONFIRMED_TOPIC {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            List<String> topics = facts.settings().topics().keySet().stream()
+                    .filter(topic ->
+                            Boolean.parseBoolean(facts.settings().ofTopic(topic, TopicConfig.UNCONFIRMED, "false")))
+                    .sorted()
+                    .toList();
+            if (!topics.isEmpty()) {
+                findings.add(
+                        DEGRADED,
+                        some(topics)
+                                + ": the settings are unconfirmed, since the metadata was lost or went back in time",
+                        "retention and compaction are off for these topics, so their disks fill up",
+                        "moldau recover confirm shows their settings and what these would delete; correct them, then confirm");
+            }
+        }
+    },
+
     STUCK_REASSIGNMENT {
         @Override
         public void examine(Facts facts, Findings findings) {

@@ -3,6 +3,7 @@ package io.moldau.cli.diagnosis;
 import io.moldau.admin.Admin;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.Pause;
+import io.moldau.config.TopicConfig;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +58,7 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
     public static HealthReport of(Admin admin, InstantSource clock, Pause pause, Consumer<String> gaps) {
         FactCollector collector = new FactCollector(admin, clock, pause);
         try {
-            Facts facts = collector.collect(Set.of("min.insync.replicas"));
+            Facts facts = collector.collect(Set.of("min.insync.replicas", TopicConfig.UNCONFIRMED));
             List<Finding> findings = Check.examine(facts, CHECKS);
             collector.gaps().forEach(gaps);
             Verdict verdict = findings.isEmpty()

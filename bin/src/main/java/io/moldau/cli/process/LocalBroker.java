@@ -25,6 +25,7 @@ import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
 import io.moldau.http.BrokerHttp;
+import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.FaultHandler;
@@ -124,6 +125,12 @@ final class LocalBroker implements RunningBroker {
                     "Make room on the volume of the log directory or repair it, as the server.log says, and restart the"
                             + " broker."));
         }
+        Codecs.whenUnavailable(problem -> alarms.raise(
+                "codec-unavailable",
+                Alarm.Level.WARNING,
+                problem,
+                "Restart the broker with a java.io.tmpdir that is writable and not mounted noexec; until then it refuses the"
+                        + " batches of that codec that it has to open, and does not compact their logs."));
         NettyLoops loops = new NettyLoops(networkLoops(config), 1, NettyLoops.Placement.SHARED, END_PROCESS);
         try {
             ZkAddress address = zooKeeper == null ? configuredAddress(config.zooKeeper()) : zooKeeper.address();

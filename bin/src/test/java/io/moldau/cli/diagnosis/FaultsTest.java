@@ -20,6 +20,7 @@ import io.moldau.cli.diagnosis.Facts.LaggingReplica;
 import io.moldau.cli.diagnosis.MachineFacts.BrokerProcess;
 import io.moldau.cli.diagnosis.ZooKeeperFacts.Registration;
 import io.moldau.config.ConfigSource;
+import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
@@ -82,6 +83,11 @@ class FaultsTest {
                                         Map.of(
                                                 new TopicPartition("__consumer_offsets", 0),
                                                 new ReplicaLog(0, 0, false))))),
+                fault(
+                        HealthCheck.UNCONFIRMED_TOPIC,
+                        "a topic after a recovery",
+                        "orders: the settings are unconfirmed",
+                        c -> c.set("orders", TopicConfig.UNCONFIRMED, "true")),
                 fault(HealthCheck.NO_CONTROLLER, "no controller", "has no controller", c -> c.controller = -1),
                 fault(
                         HealthCheck.SEVERAL_CONTROLLERS,
