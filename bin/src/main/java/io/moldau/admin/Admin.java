@@ -80,6 +80,9 @@ public interface Admin extends AutoCloseable {
     /** Audits and repairs of replicas. */
     AuditAdmin audits();
 
+    /** The logs that no replica uses; usable until this client is closed. */
+    StrayAdmin strays();
+
     /** Connections to single brokers; usable until this client is closed. */
     ProbeAdmin probes();
 

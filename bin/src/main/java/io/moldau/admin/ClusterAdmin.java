@@ -20,6 +20,7 @@ import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.ClusterMetadata;
@@ -40,22 +41,28 @@ public final class ClusterAdmin implements Admin {
     /** From version 6 on requests name topics in another field, which older brokers do not know. */
     private static final int LAST_DELETE_BY_NAMES = 5;
 
-    private final ClientRuntime runtime;
-    private final ClusterClient client;
     private final RequestRouter router;
     private final int timeoutMs;
+    private final ProbeAdmin probes;
+    private final Runnable close;
 
-    private ClusterAdmin(ClientConfig config) {
-        this.runtime =
-                ClientRuntime.start("moldau-admin", config, (where, cause) -> LOG.error("defect on {}", where, cause));
-        this.client = runtime.newClient(config, false);
-        this.router = new RequestRouter(client, runtime.clock(), config);
+    /** @param close ends {@code client} and its loop */
+    ClusterAdmin(ClusterClient client, Clock clock, ClientConfig config, ProbeAdmin probes, Runnable close) {
+        this.router = new RequestRouter(client, clock, config);
         this.timeoutMs = config.requestTimeoutMs();
+        this.probes = probes;
+        this.close = close;
     }
 
     /** A client of the cluster; connects on its first request. */
     public static ClusterAdmin of(ClientConfig config) {
-        return new ClusterAdmin(config);
+        ClientRuntime runtime =
+                ClientRuntime.start("moldau-admin", config, (where, cause) -> LOG.error("defect on {}", where, cause));
+        ClusterClient client = runtime.newClient(config, false);
+        return new ClusterAdmin(client, runtime.clock(), config, new ClusterProbes(runtime), () -> {
+            runtime.loop().execute(client::close);
+            runtime.close();
+        });
     }
 
     @Override
@@ -249,6 +256,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public StrayAdmin strays() {
+        return new ClusterStrays(router);
+    }
+
+    @Override
     public LogAdmin logs() {
         return new ClusterLogs(router);
     }
@@ -260,12 +272,11 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public ProbeAdmin probes() {
-        return new ClusterProbes(runtime);
+        return probes;
     }
 
     @Override
     public void close() {
-        runtime.loop().execute(client::close);
-        runtime.close();
+        close.run();
     }
 }

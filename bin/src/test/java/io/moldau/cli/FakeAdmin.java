@@ -21,6 +21,7 @@ import io.moldau.admin.ProbeAdmin;
 import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.QuotaAdmin;
 import io.moldau.admin.RuleAdmin;
+import io.moldau.admin.StrayAdmin;
 import io.moldau.admin.TokenAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
@@ -179,6 +180,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public AuditAdmin audits() {
         return audits;
+    }
+
+    @Override
+    public StrayAdmin strays() {
+        throw new UnsupportedOperationException("the commands for strays are tested on simulated clusters");
     }
 
     @Override

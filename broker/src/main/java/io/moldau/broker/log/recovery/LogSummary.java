@@ -97,7 +97,8 @@ public record LogSummary(
         return isStray(directory);
     }
 
-    private static boolean isStray(String directory) {
+    /** Whether this is the name of a directory that is set aside. */
+    public static boolean isStray(String directory) {
         return STRAY.matcher(directory).matches();
     }
 

@@ -1,0 +1,57 @@
+package io.moldau.broker.api.stray;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.network.Request;
+import io.moldau.broker.stray.Strays;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.DescribeStraysRequest;
+import io.moldau.protocol.message.DescribeStraysResponse;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Answers DescribeStrays: this broker's strays, and the logs of the replicas that the request names. Stateless. */
+public final class DescribeStraysHandler implements ApiHandler<DescribeStraysRequest> {
+
+    private final Strays strays;
+
+    public DescribeStraysHandler(Strays strays) {
+        this.strays = strays;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_STRAYS;
+    }
+
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
+    @Override
+    public void handle(Request request, DescribeStraysRequest message) {
+        Set<TopicPartition> replicas = message.replicas().stream()
+                .map(each -> new TopicPartition(each.topic(), each.partition()))
+                .collect(Collectors.toCollection(TreeSet::new));
+        StrayCalls.answer(
+                request,
+                strays.loop(),
+                () -> strays.describe(replicas)
+                        .thenApply(logs -> DescribeStraysResponse.builder()
+                                .offlineLogDirs(strays.offlineLogDirs())
+                                .logs(logs)
+                                .build()));
+    }
+
+    @Override
+    public ApiMessage failure(DescribeStraysRequest message, ApiException error) {
+        return DescribeStraysResponse.builder()
+                .errorCode(error.error().code())
+                .errorMessage(error.getMessage())
+                .build();
+    }
+}
