@@ -59,10 +59,11 @@ public final class ClusterAdmin implements Admin {
         ClientRuntime runtime =
                 ClientRuntime.start("moldau-admin", config, (where, cause) -> LOG.error("defect on {}", where, cause));
         ClusterClient client = runtime.newClient(config, false);
-        return new ClusterAdmin(client, runtime.clock(), config, new ClusterProbes(runtime), () -> {
-            runtime.loop().execute(client::close);
-            runtime.close();
-        });
+        return new ClusterAdmin(
+                client, runtime.clock(), config, new ClusterProbes(runtime, config.bootstrapServers()), () -> {
+                    runtime.loop().execute(client::close);
+                    runtime.close();
+                });
     }
 
     @Override
