@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaFetchSession {
 
+    /** How long a fetch may wait while a DeleteRecords request at the leader may wait for the next one. */
+    private static final int WRITING_START_WAIT_MS = 10;
+
     private record Topic(String name, Uuid id) {}
 
     private final FetcherPorts ports;
@@ -42,6 +45,9 @@ final class ReplicaFetchSession {
 
     /** Replicas whose current position was not yet sent to the leader. */
     private final Set<FetchedReplica> unsent = new LinkedHashSet<>();
+
+    /** Replicas whose log start offset was not durable yet at the last request: the next one reports it. */
+    private final Set<FetchedReplica> writingStart = new LinkedHashSet<>();
 
     /** The partitions in the leader's side of the session. */
     private final Set<WireId> atLeader = new HashSet<>();
@@ -93,6 +99,7 @@ final class ReplicaFetchSession {
     void remove(FetchedReplica replica) {
         if (replicas.remove(replica.partition(), replica)) {
             unsent.remove(replica);
+            writingStart.remove(replica);
             withoutId -= replica.wireId().hasTopicId() ? 0 : 1;
             if (atLeader.contains(replica.wireId())) {
                 toForget.add(replica.wireId());
@@ -124,9 +131,16 @@ final class ReplicaFetchSession {
         if (isFull()) {
             prepareFull();
         }
+        unsent.addAll(writingStart);
+        writingStart.clear();
+        for (FetchedReplica replica : unsent) {
+            if (replica.log().durableStartOffset() < replica.log().position().logStartOffset()) {
+                writingStart.add(replica);
+            }
+        }
         ReplicationConfig config = ports.config();
         FetchRequest.Builder request = FetchRequest.builder()
-                .maxWaitMs(maxWaitMs)
+                .maxWaitMs(writingStart.isEmpty() ? maxWaitMs : Math.min(maxWaitMs, WRITING_START_WAIT_MS))
                 .minBytes(config.fetchMinBytes())
                 .maxBytes(config.fetchResponseMaxBytes())
                 .sessionId(next.sessionId())
@@ -165,7 +179,7 @@ final class ReplicaFetchSession {
                             .currentLeaderEpoch(replica.leaderEpoch())
                             .fetchOffset(position.endOffset())
                             .lastFetchedEpoch(position.lastEpoch())
-                            .logStartOffset(position.logStartOffset())
+                            .logStartOffset(replica.log().durableStartOffset())
                             .partitionMaxBytes(ports.config().fetchMaxBytes())
                             .build());
         }

@@ -5,15 +5,22 @@ import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.Batches;
+import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
+import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.partition.AppendReply;
 import io.moldau.broker.partition.ReadRequest;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moldau followers that replicate from Moldau leaders. */
 class CopyingTest {
@@ -200,6 +207,54 @@ class CopyingTest {
         cluster.scheduler.advance(1_200);
         assertThat(low[0]).isEqualTo(3);
         assertThat(cluster.log(2, ZERO).logStartOffset()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void deleteRecordsIsAnsweredWhenItSurvivesAPowerCutOnEveryReplica(int replicas) throws IOException {
+        List<Integer> brokers = BOTH.subList(0, replicas);
+        cluster.sendLeaderAndIsr(
+                ZERO,
+                0,
+                1,
+                brokers,
+                brokers,
+                brokers.stream().mapToInt(id -> id).toArray());
+        append(1, ZERO, 4, ALL);
+        cluster.scheduler.delayBackground(30);
+        List<ErrorCode> replies = new ArrayList<>();
+        cluster.broker(1).on(ZERO, shard -> {
+            shard.require(ZERO).deleteRecordsBefore(3, TIMEOUT_MS, (error, first) -> replies.add(error));
+            return true;
+        });
+
+        // One long poll until the follower learns of the deletion, and not a second one until it reports it.
+        cluster.scheduler.advanceUntil(() -> !replies.isEmpty(), 800);
+
+        assertThat(replies).containsExactly(ErrorCode.NONE);
+        for (int broker : brokers) {
+            MemoryDisk disk = cluster.broker(broker).disk;
+            disk.crash(new SplittableRandom(1));
+            assertThat(OffsetCheckpoint.load(disk, OffsetCheckpoint.LOG_START_OFFSETS)
+                            .get(ZERO, 0))
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aDeletionThatAFollowerCannotWriteIsNotAcknowledged() {
+        cluster.sendLeaderAndIsr(ZERO, 0, 1, BOTH, BOTH, 1, 2);
+        append(1, ZERO, 4, ALL);
+        cluster.broker(2).disk.fail("rename", new IOException("broken"));
+        List<ErrorCode> replies = new ArrayList<>();
+        cluster.broker(1).on(ZERO, shard -> {
+            shard.require(ZERO).deleteRecordsBefore(3, 1_000, (error, first) -> replies.add(error));
+            return true;
+        });
+
+        cluster.scheduler.advance(2_000);
+
+        assertThat(replies).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
     }
 
     @Test
