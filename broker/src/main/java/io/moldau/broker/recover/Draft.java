@@ -1,5 +1,8 @@
 package io.moldau.broker.recover;
 
+import io.moldau.protocol.message.BrokerInventory;
+import java.util.Set;
+import java.util.TreeSet;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoreTree;
@@ -18,7 +21,11 @@ final class Draft {
     final List<String> notes = new ArrayList<>();
     final List<String> missing = new ArrayList<>();
 
-    Draft(NavigableMap<String, StoredNode> nodes) {
+    /** The paths of the nodes with settings that the brokers remember. */
+    final Set<String> witnessed = new TreeSet<>();
+
+    Draft(NavigableMap<String, StoredNode> nodes, List<BrokerInventory> inventories) {
+        inventories.forEach(inventory -> witnessed.addAll(inventory.settings()));
         this.nodes = nodes;
     }
 

@@ -88,7 +88,7 @@ public record Reconciliation(
                     throw new RecoveryException(problem + ": name the other store, or an empty one");
                 });
         boolean isFromDisks = clusterIdOf(base).isEmpty();
-        Draft draft = new Draft(base);
+        Draft draft = new Draft(base, inventories);
         StorePaths.PERSISTENT.forEach(draft::ensure);
         draft.put(StorePaths.CLUSTER_ID, ClusterIdNode.encode(clusterId));
         dropRequests(draft);
@@ -207,11 +207,11 @@ public record Reconciliation(
             if (Math.max(stored, inventory.witness()) >= 0) {
                 draft.put(path, WitnessNode.encode(Math.max(stored, inventory.witness())));
             }
-            for (String settings : inventory.settings()) {
-                if (!draft.nodes.containsKey(settings)) {
-                    draft.put(settings, ConfigNode.encode(Map.of()));
-                    draft.notes.add("The settings in " + settings + " are lost; they may have included retention.");
-                }
+        }
+        for (String path : draft.witnessed) {
+            if (path.startsWith(StorePaths.configs(ConfigEntity.Kind.BROKERS)) && !draft.nodes.containsKey(path)) {
+                draft.put(path, ConfigNode.encode(Map.of()));
+                draft.notes.add("The settings in " + path + " are lost; they may have included retention.");
             }
         }
     }

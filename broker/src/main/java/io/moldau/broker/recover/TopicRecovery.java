@@ -294,6 +294,9 @@ final class TopicRecovery {
         Map<String, String> settings = new TreeMap<>(found.orElse(Map.of()));
         if (internal == null) {
             settings.put(TopicConfig.UNCONFIRMED, "true");
+            if (found.isEmpty() && draft.witnessed.contains(StorePaths.config(entity))) {
+                note("it had settings of its own, which are lost.");
+            }
             if (!settings.containsKey("cleanup.policy")
                     && inUse.stream().anyMatch(copy -> copy.log().compacted())) {
                 note("it has been compacted. Unless that is the brokers' default, set cleanup.policy before you"

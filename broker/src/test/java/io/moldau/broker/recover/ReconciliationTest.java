@@ -366,6 +366,22 @@ class ReconciliationTest {
     }
 
     @Test
+    void settingsThatTheBrokersRememberAreNamedAsLost() {
+        log(1, "orders", 0, 0, 5);
+        log(1, "plain", 0, 0, 5);
+        List<String> seen = List.of("/config/topics/orders", "/config/topics/gone", "/config/brokers/<default>");
+        var inventory = new BrokerInventory(1, CLUSTER, 0, 5, seen, -1, Objects.requireNonNull(disks.get(1)), null);
+
+        Plan plan = new Reconciliation(BrokerConfig.of(settings), List.of(inventory), chosen, 0).recover(store);
+
+        assertThat(plan.notes())
+                .filteredOn(note -> note.contains("are lost"))
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("orders: it had settings"),
+                        note -> assertThat(note).contains("/config/brokers/<default>"));
+    }
+
+    @Test
     void anInventoryThatIsOlderThanTheStoreIsNamed() {
         log(1, "orders", 0, 0, 5);
         put(store, WitnessNode.path(1), WitnessNode.encode(9));
