@@ -1,5 +1,10 @@
 package io.moldau.cli;
 
+import io.moldau.cli.recover.BackUpMetadata;
+import io.moldau.cli.recover.Recover;
+import io.moldau.cli.recover.RecoverConfirm;
+import io.moldau.cli.recover.RecoverInventory;
+import io.moldau.cli.recover.RestoreMetadata;
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.acl.AclAdd;
@@ -220,6 +225,26 @@ final class Commands {
                         "migrate",
                         "Move the metadata from ZooKeeper to a quorum, or back",
                         c -> new Migrate(c, admins, Pause::real))
+                .add(
+                        "metadata backup",
+                        "Write the metadata of a cluster to a file",
+                        c -> new BackUpMetadata(c, admins, InstantSource.system()))
+                .add(
+                        "metadata restore",
+                        "Give a stopped cluster the metadata of a backup",
+                        c -> new RestoreMetadata(c, InstantSource.system()))
+                .add(
+                        "recover",
+                        "Rebuild lost metadata from the disks of the stopped brokers",
+                        c -> new Recover(c, InstantSource.system()))
+                .add(
+                        "recover inventory",
+                        "Describe a broker's disks, for a recovery on another machine",
+                        c -> new RecoverInventory(c, InstantSource.system()))
+                .add(
+                        "recover confirm",
+                        "Confirm the settings of recovered topics, and let retention run",
+                        c -> new RecoverConfirm(c, admins, InstantSource.system()))
                 .add(
                         "doctor",
                         "Find what is wrong with a cluster, and what to do about it",

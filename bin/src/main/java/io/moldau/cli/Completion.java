@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import java.util.Comparator;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,9 +66,10 @@ final class Completion implements Callable<Integer> {
             }
         }
         console.out().print(MIDDLE);
-        for (Catalogue.Entry entry : commands) {
-            console.out().println(options(entry));
-        }
+        // The pattern of a command of one word also matches those that begin with it, so it comes after them.
+        commands.stream()
+                .sorted(Comparator.comparing(entry -> !entry.words().contains(" ")))
+                .forEach(entry -> console.out().println(options(entry)));
         console.out().print(END);
         return 0;
     }

@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.broker.recover.RecoveryException;
 import io.moldau.admin.UnreachableException;
 import io.moldau.broker.StartupException;
 import io.moldau.config.ConfigException;
@@ -32,6 +33,7 @@ final class Explanation {
         if (cause instanceof Failure
                 || cause instanceof ConfigException
                 || cause instanceof StartupException
+                || cause instanceof RecoveryException
                 || cause instanceof ConsumeException
                 || cause instanceof ProduceException) {
             return String.valueOf(cause.getMessage());

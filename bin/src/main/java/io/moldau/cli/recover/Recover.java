@@ -1,0 +1,45 @@
+package io.moldau.cli.recover;
+
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.nio.file.Path;
+import io.moldau.cli.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code moldau recover}. */
+@Command(
+        description = {
+            "Rebuilds lost or stale metadata from the disks of the stopped brokers, and forms a new",
+            "quorum from a surviving quorum.log. Deletes no log.",
+            "Only shows what it would do, unless --execute is given.",
+            "See also: moldau recover inventory, moldau recover confirm."
+        })
+public final class Recover implements Callable<Integer> {
+
+    @Parameters(paramLabel = "<broker>", arity = "1..*", description = Recovery.BROKERS)
+    private List<Path> brokers = new ArrayList<>();
+
+    @Mixin
+    private Recovery recovery = new Recovery();
+
+    private final Console console;
+    private final InstantSource clock;
+
+    /** A command that writes to {@code console}. */
+    public Recover(Console console, InstantSource clock) {
+        this.console = console;
+        this.clock = clock;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        recovery.run(brokers, null, console, clock);
+        return 0;
+    }
+}

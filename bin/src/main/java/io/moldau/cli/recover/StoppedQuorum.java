@@ -1,0 +1,83 @@
+package io.moldau.cli.recover;
+
+import io.moldau.protocol.message.BrokerInventory;
+import io.moldau.cli.Failure;
+import io.moldau.config.HostPort;
+import java.io.IOException;
+import io.moldau.broker.recover.Inventories;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import io.moldau.broker.log.quorum.QuorumFiles;
+import io.moldau.controller.store.raft.QuorumImage;
+import io.moldau.broker.log.quorum.QuorumLog;
+import java.util.SortedMap;
+import io.moldau.controller.store.StoredNode;
+import java.util.TreeMap;
+/** The most recent log of a quorum in the inventories, and the broker on this machine that forms the next quorum. */
+final class StoppedQuorum implements StoppedStore {
+
+    private final StoppedBroker founder;
+    private final long nowMs;
+    private final SortedMap<Integer, QuorumImage> logs = new TreeMap<>();
+
+    /** @param local at least one */
+    StoppedQuorum(List<StoppedBroker> local, List<BrokerInventory> inventories, long nowMs) {
+        this.founder = local.stream()
+                .filter(broker -> broker.config()
+                        .quorum()
+                        .voters()
+                        .containsKey(broker.config().brokerId()))
+                .findFirst()
+                .orElseThrow(() -> new Failure("no properties file is that of a broker in quorum.voters: run this on"
+                        + " the machine of a voter, which gets the new " + QuorumLog.NAME));
+        this.nowMs = nowMs;
+        for (BrokerInventory inventory : inventories) {
+            Inventories.quorumLogOf(inventory).ifPresent(log -> logs.put(inventory.brokerId(), log));
+        }
+    }
+
+    private Optional<Map.Entry<Integer, QuorumImage>> mostRecent() {
+        return logs.entrySet().stream().max(Map.Entry.comparingByValue(QuorumImage.RECENCY));
+    }
+
+    @Override
+    public String source() {
+        return mostRecent()
+                .map(log -> "the %s of broker %d (term %d, index %d)"
+                        .formatted(
+                                QuorumLog.NAME,
+                                log.getKey(),
+                                log.getValue().term(),
+                                log.getValue().lastIndex()))
+                .orElse("the quorum");
+    }
+
+    @Override
+    public NavigableMap<String, StoredNode> read() {
+        return new TreeMap<>(mostRecent().map(log -> log.getValue().nodes()).orElseGet(TreeMap::new));
+    }
+
+    @Override
+    public Optional<String> describeWrite(
+            NavigableMap<String, StoredNode> present, NavigableMap<String, StoredNode> wanted) {
+        return Optional.of("form a new quorum with %d nodes on broker %d, which the others join"
+                .formatted(wanted.size(), founder.config().brokerId()));
+    }
+
+    @Override
+    public void write(NavigableMap<String, StoredNode> present, NavigableMap<String, StoredNode> wanted)
+            throws IOException {
+        int id = founder.config().brokerId();
+        HostPort address = Objects.requireNonNull(founder.config().quorum().voters().get(id));
+        long czxid = logs.values().stream().map(QuorumImage::czxid).reduce(0L, Math::max);
+        // The quorum that was founded last wins, also if the clock of this machine is behind.
+        long foundedMs = logs.values().stream().map(log -> log.foundedMs() + 1).reduce(nowMs, Math::max);
+        QuorumFiles.found(founder.disks(), id, address, wanted, czxid, foundedMs);
+    }
+
+    @Override
+    public void close() {}
+}
