@@ -1,10 +1,5 @@
 package io.moldau.cli;
 
-import io.moldau.cli.recover.BackUpMetadata;
-import io.moldau.cli.recover.Recover;
-import io.moldau.cli.recover.RecoverConfirm;
-import io.moldau.cli.recover.RecoverInventory;
-import io.moldau.cli.recover.RestoreMetadata;
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.cli.ClusterOptions.AdminFactory;
 import io.moldau.cli.acl.AclAdd;
@@ -52,8 +47,11 @@ import io.moldau.cli.kafka.KafkaTopics;
 import io.moldau.cli.kafka.KafkaTransactions;
 import io.moldau.cli.kafka.KafkaVerifiableConsumer;
 import io.moldau.cli.kafka.KafkaVerifiableProducer;
+import io.moldau.cli.log.LogAdopt;
 import io.moldau.cli.log.LogAudit;
+import io.moldau.cli.log.LogDiscard;
 import io.moldau.cli.log.LogDump;
+import io.moldau.cli.log.LogStrays;
 import io.moldau.cli.log.LogVerify;
 import io.moldau.cli.perf.PerfConsume;
 import io.moldau.cli.perf.PerfLatency;
@@ -79,6 +77,11 @@ import io.moldau.cli.records.Produce;
 import io.moldau.cli.records.ProducerWriter;
 import io.moldau.cli.records.TopicCount;
 import io.moldau.cli.records.TopicGrep;
+import io.moldau.cli.recover.BackUpMetadata;
+import io.moldau.cli.recover.Recover;
+import io.moldau.cli.recover.RecoverConfirm;
+import io.moldau.cli.recover.RecoverInventory;
+import io.moldau.cli.recover.RestoreMetadata;
 import io.moldau.cli.rules.InvariantsCheck;
 import io.moldau.cli.rules.RulesList;
 import io.moldau.cli.rules.RulesLoad;
@@ -207,6 +210,12 @@ final class Commands {
                         "log audit",
                         "Compare the replicas of partitions, and repair damaged segments",
                         c -> new LogAudit(c, admins, Pause::real))
+                .add("log strays", "List the logs that brokers have set aside, and why", c -> new LogStrays(c, admins))
+                .add(
+                        "log adopt",
+                        "Make a stray the log of its partition again",
+                        c -> new LogAdopt(c, admins, Pause::real))
+                .add("log discard", "Delete a stray for good", c -> new LogDiscard(c, admins))
                 .add(
                         "cluster status",
                         "Show the brokers and the health of the partitions",

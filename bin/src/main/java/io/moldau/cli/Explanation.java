@@ -1,8 +1,8 @@
 package io.moldau.cli;
 
-import io.moldau.broker.recover.RecoveryException;
 import io.moldau.admin.UnreachableException;
 import io.moldau.broker.StartupException;
+import io.moldau.broker.recover.RecoveryException;
 import io.moldau.config.ConfigException;
 import io.moldau.consumer.ConsumeException;
 import io.moldau.producer.ProduceException;

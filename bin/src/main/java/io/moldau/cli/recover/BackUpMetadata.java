@@ -1,33 +1,32 @@
 package io.moldau.cli.recover;
 
-import java.nio.file.Files;
-import io.moldau.broker.recover.RecoveryException;
-import io.moldau.cli.ClusterOptions.AdminFactory;
-import io.moldau.protocol.api.ApiException;
-import io.moldau.config.BrokerConfig;
-import java.util.concurrent.Callable;
-import io.moldau.cli.ClusterOptions;
-import io.moldau.cli.Failure;
-import java.io.IOException;
-import java.time.InstantSource;
-import java.util.Map;
-import io.moldau.protocol.message.MetadataBackup;
-import io.moldau.controller.store.MigrationNode;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.moldau.admin.Admin;
 import io.moldau.broker.recover.Reconciliation;
+import io.moldau.broker.recover.RecoveryException;
 import io.moldau.broker.recover.RecoveryFile;
+import io.moldau.cli.ClusterOptions;
+import io.moldau.cli.ClusterOptions.AdminFactory;
+import io.moldau.cli.Console;
+import io.moldau.cli.Failure;
+import io.moldau.cli.Untrusted;
+import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
-import io.moldau.cli.Untrusted;
-import io.moldau.cli.Console;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.message.MetadataBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.moldau.admin.Admin;
 
 /** {@code moldau metadata backup}. */
 @Command(
@@ -82,7 +81,10 @@ public final class BackUpMetadata implements Callable<Integer> {
         console.out()
                 .printf(
                         "%s holds cluster %s: %d topics, %d nodes.%n",
-                        file, Untrusted.visible(clusterId), topics, backup.nodes().size());
+                        file,
+                        Untrusted.visible(clusterId),
+                        topics,
+                        backup.nodes().size());
         return 0;
     }
 
@@ -132,8 +134,8 @@ public final class BackUpMetadata implements Callable<Integer> {
             return !config.quorum().enabled()
                     ? fromZooKeeper(config)
                     : stopped.quorumLog()
-                            .orElseThrow(() -> new Failure(
-                                    "the broker of " + broker + " has no log of the quorum: take a voter"))
+                            .orElseThrow(() ->
+                                    new Failure("the broker of " + broker + " has no log of the quorum: take a voter"))
                             .nodes();
         }
     }

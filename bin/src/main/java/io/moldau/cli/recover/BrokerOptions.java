@@ -1,23 +1,23 @@
 package io.moldau.cli.recover;
 
-import java.util.ArrayList;
-import io.moldau.config.BrokerConfig;
-import io.moldau.config.ConfigException;
+import io.moldau.broker.recover.RecoveryFile;
 import io.moldau.cli.ConfigProviders;
 import io.moldau.cli.Console;
 import io.moldau.cli.Failure;
-import java.io.IOException;
-import io.moldau.config.KeyTable;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.util.Properties;
 import io.moldau.cli.PropertiesFile;
-import io.moldau.broker.recover.RecoveryFile;
-import java.nio.charset.StandardCharsets;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
+import io.moldau.config.KeyTable;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of the commands that read the properties of brokers. */
@@ -58,8 +58,8 @@ final class BrokerOptions {
 
     /** The external ZooKeeper of a broker. New nodes get the ACLs that the broker would give them. */
     ZkEnsemble ensemble(BrokerConfig config) {
-        ZkAddress address =
-                ZkAddress.parse(config.zooKeeper().servers() + config.zooKeeper().chroot());
+        ZkAddress address = ZkAddress.parse(
+                config.zooKeeper().servers() + config.zooKeeper().chroot());
         if (jaasFile != null) {
             return ZkEnsemble.ofCommand(address, config.settings(), jaasFile);
         }

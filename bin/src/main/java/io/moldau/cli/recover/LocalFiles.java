@@ -1,17 +1,17 @@
 package io.moldau.cli.recover;
 
-import java.nio.file.AccessDeniedException;
-import io.moldau.cli.Failure;
 import io.moldau.broker.log.file.FileDisk;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.util.Objects;
-import java.nio.file.Path;
 import io.moldau.broker.recover.RecoveryFile;
+import io.moldau.cli.Failure;
+import io.moldau.protocol.wire.Message;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import io.moldau.protocol.wire.Message;
+import java.util.Objects;
 
 /** Reads the files that an operator names, and writes those with secrets. */
 final class LocalFiles {

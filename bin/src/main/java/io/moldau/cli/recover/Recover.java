@@ -1,15 +1,14 @@
 package io.moldau.cli.recover;
 
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.io.IOException;
-import java.time.InstantSource;
-import java.util.List;
-import java.nio.file.Path;
 import io.moldau.cli.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code moldau recover}. */

@@ -1,31 +1,30 @@
 package io.moldau.cli.recover;
 
-import io.moldau.cli.AdminCommand;
-import io.moldau.cli.ClusterOptions.AdminFactory;
-import java.util.ArrayList;
-import io.moldau.cli.ClusterOptions;
-import io.moldau.admin.ConfigValue;
-import io.moldau.cli.Failure;
-import io.moldau.cli.Format;
-import java.util.HashMap;
-import java.time.InstantSource;
-import java.util.List;
-import io.moldau.cli.Listing;
-import java.util.Map;
-import io.moldau.cli.Quantity;
-import io.moldau.admin.SegmentDescription;
-import java.util.Set;
-import io.moldau.config.TopicConfig;
-import io.moldau.cli.TopicFinder;
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.cli.Console;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
+import io.moldau.admin.ConfigValue;
+import io.moldau.admin.SegmentDescription;
 import io.moldau.admin.TopicDescription;
+import io.moldau.cli.AdminCommand;
+import io.moldau.cli.ClusterOptions;
+import io.moldau.cli.ClusterOptions.AdminFactory;
+import io.moldau.cli.Console;
+import io.moldau.cli.Failure;
+import io.moldau.cli.Format;
+import io.moldau.cli.Listing;
+import io.moldau.cli.Quantity;
+import io.moldau.cli.TopicFinder;
+import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.TopicPartition;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code moldau recover confirm}. */
 @Command(
@@ -107,7 +106,8 @@ public final class RecoverConfirm extends AdminCommand {
         } else {
             console.out()
                     .println("This is a dry run. Correct the settings with moldau topic alter, then "
-                            + (names.isEmpty() && !all ? "name the topics or give --all, and " : "") + "add --execute.");
+                            + (names.isEmpty() && !all ? "name the topics or give --all, and " : "")
+                            + "add --execute.");
         }
     }
 

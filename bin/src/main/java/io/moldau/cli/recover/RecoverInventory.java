@@ -1,16 +1,15 @@
 package io.moldau.cli.recover;
 
-import io.moldau.protocol.message.BrokerInventory;
-import java.util.concurrent.Callable;
-import java.io.IOException;
-import java.time.InstantSource;
-import java.nio.file.Path;
 import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.recover.RecoveryFile;
 import io.moldau.cli.Console;
+import io.moldau.protocol.message.BrokerInventory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code moldau recover inventory}. */

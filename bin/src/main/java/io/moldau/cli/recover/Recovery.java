@@ -1,33 +1,33 @@
 package io.moldau.cli.recover;
 
-import java.util.ArrayList;
-import io.moldau.config.BrokerConfig;
-import io.moldau.protocol.message.BrokerInventory;
-import java.time.temporal.ChronoUnit;
-import io.moldau.cli.Failure;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.moldau.cli.Listing;
-import java.util.Locale;
-import java.util.Map;
-import io.moldau.protocol.message.MetadataBackup;
-import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import io.moldau.cli.Quantity;
+import io.moldau.broker.recover.Plan;
 import io.moldau.broker.recover.Reconciliation;
 import io.moldau.broker.recover.RecoveryFile;
-import io.moldau.controller.store.StoredNode;
-import io.moldau.cli.Untrusted;
-import io.moldau.protocol.wire.Uuid;
-import io.moldau.broker.recover.Plan;
 import io.moldau.cli.Console;
+import io.moldau.cli.Failure;
+import io.moldau.cli.Listing;
+import io.moldau.cli.Quantity;
+import io.moldau.cli.Untrusted;
+import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.StoredNode;
+import io.moldau.protocol.message.BrokerInventory;
+import io.moldau.protocol.message.MetadataBackup;
+import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -147,7 +147,8 @@ final class Recovery {
                     + " --allow-missing");
         } else {
             if (holdsCluster) {
-                Path copy = Path.of(reconciliation.config().storage().directories().get(0))
+                Path copy = Path.of(
+                                reconciliation.config().storage().directories().get(0))
                         .resolve("metadata-replaced-" + reconciliation.nowMs() + ".backup");
                 Files.createDirectories(copy.getParent());
                 LocalFiles.write(copy, RecoveryFile.BACKUP, RecoveryFile.backupOf(present, reconciliation.nowMs()));
@@ -167,8 +168,9 @@ final class Recovery {
                     inventory.brokerId(),
                     inventory.logs().size() - strays,
                     strays,
-                    Quantity.bytes(
-                            inventory.logs().stream().mapToLong(log -> log.bytes()).sum()),
+                    Quantity.bytes(inventory.logs().stream()
+                            .mapToLong(log -> log.bytes())
+                            .sum()),
                     time(inventory.takenMs()),
                     files.get(i).toString());
         }

@@ -1,23 +1,24 @@
 package io.moldau.cli.recover;
 
-import java.util.ArrayList;
-import io.moldau.config.BrokerConfig;
-import io.moldau.protocol.message.BrokerInventory;
-import java.util.function.Consumer;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.cli.Failure;
 import io.moldau.broker.log.file.FileDisk;
-import java.io.IOException;
+import io.moldau.broker.log.quorum.QuorumFiles;
+import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.broker.recover.Inventories;
+import io.moldau.broker.recover.RecoveryException;
+import io.moldau.cli.Failure;
+import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.raft.QuorumImage;
+import io.moldau.protocol.message.BrokerInventory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.moldau.broker.log.quorum.QuorumFiles;
-import io.moldau.controller.store.raft.QuorumImage;
-import io.moldau.broker.log.quorum.QuorumLog;
-import io.moldau.broker.recover.RecoveryException;
+import java.util.function.Consumer;
+
 /** The log directories of a broker on this machine. The broker cannot start until this is closed. */
 final class StoppedBroker implements AutoCloseable {
 

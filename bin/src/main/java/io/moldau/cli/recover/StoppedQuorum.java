@@ -1,21 +1,22 @@
 package io.moldau.cli.recover;
 
-import io.moldau.protocol.message.BrokerInventory;
+import io.moldau.broker.log.quorum.QuorumFiles;
+import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.recover.Inventories;
 import io.moldau.cli.Failure;
 import io.moldau.config.HostPort;
+import io.moldau.controller.store.StoredNode;
+import io.moldau.controller.store.raft.QuorumImage;
+import io.moldau.protocol.message.BrokerInventory;
 import java.io.IOException;
-import io.moldau.broker.recover.Inventories;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import io.moldau.broker.log.quorum.QuorumFiles;
-import io.moldau.controller.store.raft.QuorumImage;
-import io.moldau.broker.log.quorum.QuorumLog;
 import java.util.SortedMap;
-import io.moldau.controller.store.StoredNode;
 import java.util.TreeMap;
+
 /** The most recent log of a quorum in the inventories, and the broker on this machine that forms the next quorum. */
 final class StoppedQuorum implements StoppedStore {
 
@@ -71,7 +72,8 @@ final class StoppedQuorum implements StoppedStore {
     public void write(NavigableMap<String, StoredNode> present, NavigableMap<String, StoredNode> wanted)
             throws IOException {
         int id = founder.config().brokerId();
-        HostPort address = Objects.requireNonNull(founder.config().quorum().voters().get(id));
+        HostPort address =
+                Objects.requireNonNull(founder.config().quorum().voters().get(id));
         long czxid = logs.values().stream().map(QuorumImage::czxid).reduce(0L, Math::max);
         // The quorum that was founded last wins, also if the clock of this machine is behind.
         long foundedMs = logs.values().stream().map(log -> log.foundedMs() + 1).reduce(nowMs, Math::max);

@@ -1,9 +1,10 @@
 package io.moldau.cli.recover;
 
+import io.moldau.controller.store.StoredNode;
 import java.io.IOException;
 import java.util.NavigableMap;
 import java.util.Optional;
-import io.moldau.controller.store.StoredNode;
+
 /** The metadata store of a cluster whose brokers are stopped. The methods block. */
 interface StoppedStore extends AutoCloseable {
 

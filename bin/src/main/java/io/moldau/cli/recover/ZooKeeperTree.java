@@ -1,34 +1,34 @@
 package io.moldau.cli.recover;
 
-import io.moldau.config.BrokerConfig;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
-import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
+import io.moldau.broker.recover.TreeWrites;
 import io.moldau.cli.Failure;
-import java.io.IOException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.moldau.protocol.runtime.Loop;
+import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MetadataStore;
-import java.util.NavigableMap;
-import io.moldau.protocol.runtime.system.NettyLoopGroup;
-import org.jspecify.annotations.Nullable;
 import io.moldau.controller.store.OpResult;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import io.moldau.broker.recover.TreeWrites;
+import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
+import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.controller.store.zookeeper.ZkMetadataStore;
-import io.moldau.controller.store.Outcome;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.system.NettyLoopGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The nodes in the ZooKeeper of a broker. An embedded one runs in this process meanwhile. */
 final class ZooKeeperTree implements StoppedStore {
@@ -57,7 +57,8 @@ final class ZooKeeperTree implements StoppedStore {
     public String source() {
         return config.zooKeeper().embedded()
                 ? "the embedded ZooKeeper in " + directory()
-                : "ZooKeeper at " + config.zooKeeper().servers() + config.zooKeeper().chroot();
+                : "ZooKeeper at " + config.zooKeeper().servers()
+                        + config.zooKeeper().chroot();
     }
 
     private Optional<Path> existingDirectory() {

@@ -1,36 +1,36 @@
 package io.moldau.cli.recover;
 
-import java.util.Arrays;
-import io.moldau.controller.store.ClusterIdNode;
-import io.moldau.broker.log.disk.DirectoryLock;
-import io.moldau.cli.FakeAdmin;
-import io.moldau.cli.FakeConsole;
-import io.moldau.broker.log.file.FileDisk;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import io.moldau.broker.log.checkpoint.MetaProperties;
-import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import io.moldau.broker.log.quorum.QuorumLog;
-import io.moldau.broker.recover.RecoveryFile;
-import io.moldau.admin.SegmentDescription;
-import io.moldau.controller.store.StorePaths;
-import io.moldau.controller.store.StoreTree;
-import io.moldau.controller.store.StoredNode;
-import java.util.stream.Stream;
-import io.moldau.config.TopicConfig;
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.wire.Uuid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.ConfigResource;
+import io.moldau.admin.SegmentDescription;
+import io.moldau.broker.log.checkpoint.MetaProperties;
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.log.disk.DirectoryLock;
+import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.recover.RecoveryFile;
+import io.moldau.cli.FakeAdmin;
+import io.moldau.cli.FakeConsole;
 import io.moldau.cli.Moldau;
+import io.moldau.config.TopicConfig;
+import io.moldau.controller.store.ClusterIdNode;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoreTree;
+import io.moldau.controller.store.StoredNode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.MetadataBackup;
+import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,7 +93,8 @@ class RecoverCommandsTest {
     void aQuorumIsFormedOnlyWhenNoVoterIsLeftOutUnknowingly() throws IOException {
         Path first = broker(1, "ours", VOTERS);
         Path inventory = directory.resolve("2.inventory");
-        assertThat(moldau("recover", "inventory", broker(2, "ours", VOTERS), inventory)).isZero();
+        assertThat(moldau("recover", "inventory", broker(2, "ours", VOTERS), inventory))
+                .isZero();
 
         assertThat(moldau("recover", first, "--execute")).isOne();
         assertThat(console.out()).contains("MISSING: Broker 2");
@@ -101,7 +102,9 @@ class RecoverCommandsTest {
         assertThat(moldau("recover", inventory)).isOne();
         assertThat(console.err()).contains("give the server.properties");
 
-        assertThat(moldau("recover", first, inventory, "--execute")).as(console.err()).isZero();
+        assertThat(moldau("recover", first, inventory, "--execute"))
+                .as(console.err())
+                .isZero();
 
         Path backup = directory.resolve("backup");
         assertThat(backUp(first, backup)).containsKey("/brokers/topics/orders/partitions/0/state");
@@ -144,7 +147,8 @@ class RecoverCommandsTest {
         assertThat(moldau("recover", "inventory", broker, broker)).isOne();
         assertThat(console.err()).contains("exists and is something else");
         assertThat(broker).hasContent(properties);
-        assertThat(moldau("recover", Files.writeString(directory.resolve("notes"), "hello"))).isOne();
+        assertThat(moldau("recover", Files.writeString(directory.resolve("notes"), "hello")))
+                .isOne();
         assertThat(console.err()).contains("neither a broker's properties nor an inventory");
 
         DirectoryLock running = FileDisk.at(logs(1)).lock(".lock");

@@ -84,6 +84,8 @@ public final class ApiPermissions {
             case READ_REPLICA -> requires(CLUSTER_ACTION);
             case DESCRIBE_PRODUCERS -> inHandler(READ_TOPIC);
 
+            // Strays: their names show topics, past the ACLs of topics.
+            case DESCRIBE_STRAYS, ALTER_STRAY, OVERRIDE_PARTITION -> requires(ALTER_CLUSTER);
             // Jobs
             case SCAN -> requires(READ_TOPIC, ScanRequest::topic);
             case PLAN_SCAN, SCAN_STEP -> requires(CLUSTER_ACTION);

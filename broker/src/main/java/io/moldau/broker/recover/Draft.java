@@ -1,17 +1,17 @@
 package io.moldau.broker.recover;
 
-import io.moldau.protocol.message.BrokerInventory;
-import java.util.Set;
-import java.util.TreeSet;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
+import io.moldau.protocol.message.BrokerInventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The tree that a reconciliation changes, and what it has to tell the operator. */
