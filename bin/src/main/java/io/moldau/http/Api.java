@@ -156,7 +156,7 @@ final class Api implements Resource {
     }
 
     private Reply broker(String id, String part, Query query) {
-        if (!id.matches("\\d{1,9}") || !part.equals("config")) {
+        if (!id.matches("\\d{1,10}") || Long.parseLong(id) > Integer.MAX_VALUE || !part.equals("config")) {
             throw nothingAt(query);
         }
         int broker = Integer.parseInt(id);

@@ -21,7 +21,7 @@ public record QuorumConfig(
     /** Above the leader's largest request to a voter: sixteen entries of a megabyte. */
     private static final int SAFE_REQUEST_BYTES = 32 * 1024 * 1024;
 
-    private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@(.*)");
+    private static final Pattern VOTER = Pattern.compile("(\\d{1,10})@(.*)");
 
     /** Whether the broker takes part in a quorum. */
     public boolean enabled() {
@@ -33,7 +33,7 @@ public record QuorumConfig(
         for (String text : settings.getList(VOTERS)) {
             Matcher voter = VOTER.matcher(text);
             HostPort address = voter.matches() ? HostPort.parse(voter.group(2)).orElse(null) : null;
-            if (address == null) {
+            if (address == null || Long.parseLong(voter.group(1)) > Integer.MAX_VALUE) {
                 validation.problem(VOTERS + "=" + text + ": must be id@host:port");
             } else if (voters.containsValue(address) || voters.put(Integer.valueOf(voter.group(1)), address) != null) {
                 validation.problem(VOTERS + "=" + text + ": another voter has the same id or address");

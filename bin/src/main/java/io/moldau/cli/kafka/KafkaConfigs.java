@@ -119,7 +119,8 @@ public final class KafkaConfigs extends KafkaCommand {
             }
             return ConfigResource.BROKER_DEFAULTS;
         }
-        if (type == ConfigResource.Type.BROKER && !name.matches("\\d{1,9}")) {
+        if (type == ConfigResource.Type.BROKER
+                && !(name.matches("\\d{1,10}") && Long.parseLong(name) <= Integer.MAX_VALUE)) {
             throw new Failure("a broker is named by its id, not " + name);
         }
         return new ConfigResource(type, name);

@@ -52,6 +52,12 @@ public final class Controller {
     /** The pause before the next controller epoch after one that was aborted. */
     private static final long RETRY_MS = 100;
 
+    /** The pause doubles up to this while epochs keep ending soon: the store may refuse a write for ever. */
+    private static final long MAX_RETRY_MS = 5_000;
+
+    /** So many epochs in a row may end soon before the pause grows. */
+    private static final int QUICK_RETRIES = 5;
+
     private final ControllerContext context;
     private final Election election;
     private final Map<ConfigEntity, Map<String, String>> configs = new HashMap<>();
@@ -65,6 +71,9 @@ public final class Controller {
     private boolean suspended;
 
     private StandbyTopics standby;
+
+    private long lastAbortMs;
+    private int abortsInARow;
 
     public Controller(ControllerContext context) {
         this.context = context;
@@ -357,7 +366,11 @@ public final class Controller {
         if (active == broken) {
             active = null;
             LOG.info("reads the state of the cluster again");
-            context.loop().schedule(RETRY_MS, this::renew);
+            long nowMs = context.clock().monotonicMs();
+            abortsInARow = nowMs - lastAbortMs < 2 * MAX_RETRY_MS ? abortsInARow + 1 : 1;
+            lastAbortMs = nowMs;
+            int doublings = Math.min(Math.max(0, abortsInARow - QUICK_RETRIES), Integer.SIZE);
+            context.loop().schedule(Math.min(RETRY_MS << doublings, MAX_RETRY_MS), this::renew);
         }
     }
 

@@ -144,7 +144,8 @@ final class Decisions {
 
     /**
      * Queues a request of a client or a broker. In contrast to {@link #submit} the epoch continues when another broker
-     * or tool created the same node first, and when the decision fails with an exception.
+     * or tool created the same node first, when the store refuses it for its size or its ACLs, and
+     * when the decision fails with an exception.
      *
      * @param callback as above; also empty when the request lost each race, and then nothing was stored
      */
@@ -230,6 +231,11 @@ final class Decisions {
                 metrics.handling(event.kind()).record((clock.nanos() - startNs) / 1_000);
             } else if (event.isRequest() && isLostRace(decision, outcome)) {
                 retry(event, outcome);
+            } else if (event.isRequest() && isRefused(decision, outcome)) {
+                LOG.error("{} was not stored: {}", event.name(), outcome);
+                busy = false;
+                event.abandon();
+                next();
             } else {
                 abortEpoch(event, outcome);
             }
@@ -250,6 +256,12 @@ final class Decisions {
     /** Whether nothing was stored because another broker or tool created one of the nodes first. */
     private static boolean isLostRace(Decision<?> decision, Outcome<Boolean> outcome) {
         return outcome.failedWith(StoreError.NODE_EXISTS)
+                && TransactionSize.split(decision.ops()).size() == 1;
+    }
+
+    /** Whether the store has refused the only transaction for a reason that a new epoch does not mend. */
+    private static boolean isRefused(Decision<?> decision, Outcome<Boolean> outcome) {
+        return (outcome.failedWith(StoreError.FAILED) || outcome.failedWith(StoreError.DENIED))
                 && TransactionSize.split(decision.ops()).size() == 1;
     }
 

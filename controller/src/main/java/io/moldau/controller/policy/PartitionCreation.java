@@ -66,14 +66,16 @@ public final class PartitionCreation {
             assignments.put(partition, Assignment.of(replicas));
             added.add(new PartitionImage(partition, Assignment.of(replicas), null));
         }
-        builder.write(StoreOp.set(
-                        StorePaths.topic(topic.name()),
-                        new TopicNode(topic.id(), assignments).encode(),
-                        topic.znodeVersion()))
+        byte[] node = new TopicNode(topic.id(), assignments).encode();
+        Optional<Rejection> tooLarge = TopicCreation.checkSize(node, assignments.size());
+        partitionsLeft -= added.size();
+        if (tooLarge.isPresent()) {
+            return new Result<>(null, tooLarge.get());
+        }
+        builder.write(StoreOp.set(StorePaths.topic(topic.name()), node, topic.znodeVersion()))
                 .change(new AssignmentStored(topic.name(), topic.znodeVersion() + 1))
                 .change(new PartitionsSet(topic.name(), added, true));
         PartitionWrites.create(builder, image, topic.name(), added, Set.of());
-        partitionsLeft -= added.size();
         return Result.of(topic.name());
     }
 

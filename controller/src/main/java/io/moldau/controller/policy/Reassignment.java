@@ -11,6 +11,7 @@ import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
+import io.moldau.controller.store.TransactionSize;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class Reassignment {
         Reassignment reassignment = new Reassignment(image);
         Map<TopicPartition, Result<Boolean>> results = new LinkedHashMap<>();
         targets.forEach((key, target) -> results.put(key, reassignment.request(key, target)));
+        List.copyOf(reassignment.moved.keySet()).forEach(topic -> reassignment.refuseIfTooLarge(topic, results));
         reassignment.storeAssignments();
         reassignment.storeLeaderships();
         return reassignment.decide(results);
@@ -142,6 +144,25 @@ public final class Reassignment {
         boolean atOnce = leadership != null && leadership.isr().containsAll(next.target());
         move(key, partition, atOnce ? Assignment.of(next.target()) : next);
         return Result.of(true);
+    }
+
+    /** A node that is beyond the limit already shows that the store has a higher one. */
+    private void refuseIfTooLarge(String name, Map<TopicPartition, Result<Boolean>> results) {
+        TopicImage before = Objects.requireNonNull(image.topic(name));
+        List<PartitionImage> partitions = Objects.requireNonNull(moved.get(name));
+        Optional<String> problem = sizeProblemOf(before.with(partitions));
+        if (problem.isPresent() && sizeProblemOf(before).isEmpty()) {
+            moved.remove(name);
+            removed.removeIf(replicas -> replicas.topic().equals(name));
+            Result<Boolean> refusal = Result.rejected(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem.get() + ": move fewer partitions at a time");
+            partitions.forEach(partition -> results.put(new TopicPartition(name, partition.partition()), refusal));
+        }
+    }
+
+    private static Optional<String> sizeProblemOf(TopicImage topic) {
+        return TransactionSize.problemOf(
+                "the old and new replicas of the topic", new TopicNode(topic.id(), topic.assignments()).encode());
     }
 
     static Optional<String> problemOf(ClusterImage image, List<Integer> target, Assignment now) {

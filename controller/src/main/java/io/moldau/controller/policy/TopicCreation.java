@@ -12,6 +12,7 @@ import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
+import io.moldau.controller.store.TransactionSize;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
@@ -30,6 +31,12 @@ public final class TopicCreation {
     /** More in one request is probably a mistake, and would block the controller for a long time. */
     static final int MAX_PARTITIONS_PER_REQUEST = 100_000;
 
+    /** Less than a node may have: a reassignment names the old and the new replicas. */
+    private static final int MAX_ASSIGNMENT_BYTES = TransactionSize.MAX_NODE_BYTES * 9 / 10;
+
+    /** The names of all topics are one response of the store, of which a broker accepts four megabytes. */
+    private static final int MAX_LISTING_BYTES = 4_000_000;
+
     private final ClusterImage image;
     private final RandomGenerator random;
     private final Decision.Builder builder = new Decision.Builder();
@@ -37,11 +44,15 @@ public final class TopicCreation {
     private final Map<String, String> names = new HashMap<>();
 
     private int partitionsLeft = MAX_PARTITIONS_PER_REQUEST;
+    private int listingBytes;
 
     private TopicCreation(ClusterImage image, RandomGenerator random) {
         this.image = image;
         this.random = random;
         image.topics().keySet().forEach(name -> names.put(TopicNames.inMetrics(name), name));
+        listingBytes = image.topics().keySet().stream()
+                .mapToInt(TopicCreation::listedBytes)
+                .sum();
     }
 
     /**
@@ -66,16 +77,36 @@ public final class TopicCreation {
         }
         Map<Integer, Assignment> assignments = assign(topic);
         Uuid id = newTopicId(random);
+        byte[] node = new TopicNode(id, assignments).encode();
+        Optional<Rejection> tooLarge = checkSize(node, assignments.size());
+        // Also for a topic that is too large: its placement has taken as long.
+        partitionsLeft -= assignments.size();
+        if (tooLarge.isPresent()) {
+            return new Result<>(null, tooLarge.get());
+        }
         TopicImage created = TopicImage.assigned(topic.name(), id, 0, assignments);
         writeConfig(topic);
-        builder.write(StoreOp.create(StorePaths.topic(topic.name()), new TopicNode(id, assignments).encode()))
+        builder.write(StoreOp.create(StorePaths.topic(topic.name()), node))
                 .change(new TopicSet(created))
                 .write(StoreOp.create(StorePaths.partitions(topic.name()), StoreOp.NO_DATA));
         PartitionWrites.create(
                 builder, image, topic.name(), created.partitions().values(), Set.of());
         names.put(TopicNames.inMetrics(topic.name()), topic.name());
-        partitionsLeft -= assignments.size();
+        listingBytes += listedBytes(topic.name());
         return Result.of(created);
+    }
+
+    private static int listedBytes(String name) {
+        return Integer.BYTES + name.length();
+    }
+
+    /** Refuses the node of a topic with too many partitions or replicas. */
+    static Optional<Rejection> checkSize(byte[] node, int partitions) {
+        return TransactionSize.problemOf("the replicas of " + partitions + " partitions", node, MAX_ASSIGNMENT_BYTES)
+                .map(problem -> new Rejection(
+                        ErrorCode.INVALID_PARTITIONS,
+                        problem + ": such a topic has at most about "
+                                + (long) partitions * MAX_ASSIGNMENT_BYTES / node.length / 100 * 100 + " partitions"));
     }
 
     private Optional<Rejection> check(NewTopic topic) {
@@ -100,8 +131,16 @@ public final class TopicCreation {
                     ErrorCode.INVALID_PARTITIONS,
                     "one request creates at most " + MAX_PARTITIONS_PER_REQUEST + " partitions");
         }
+        if (listingBytes + listedBytes(name) > MAX_LISTING_BYTES) {
+            return reject(
+                    ErrorCode.POLICY_VIOLATION,
+                    "the metadata store cannot list more topics: their names take at most " + MAX_LISTING_BYTES
+                            + " bytes together");
+        }
         return (topic.assignments().isEmpty() ? checkCounts(topic) : checkAssignments(topic))
-                .or(() -> checkMinInSync(topic));
+                .or(() -> checkMinInSync(topic))
+                .or(() -> TransactionSize.problemOf("the settings", ConfigNode.encode(topic.configs()))
+                        .map(problem -> new Rejection(ErrorCode.INVALID_CONFIG, problem)));
     }
 
     private Optional<Rejection> checkCounts(NewTopic topic) {

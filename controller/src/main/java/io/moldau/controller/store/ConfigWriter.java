@@ -54,6 +54,11 @@ public final class ConfigWriter {
                 return;
             }
             byte[] data = ConfigNode.encode(after);
+            Optional<String> tooLarge = TransactionSize.problemOf("the settings", data);
+            if (tooLarge.isPresent()) {
+                done.accept(Outcome.refused(StoreError.FAILED, tooLarge.get()));
+                return;
+            }
             StoreOp write =
                     node.isPresent() ? StoreOp.set(path, data, node.get().version()) : StoreOp.create(path, data);
             store.commit(List.of(write, ConfigChangeNode.notification(entity)), written -> {

@@ -31,7 +31,7 @@ public final class StorePaths {
     /** Kafka has no such node: its {@code /migration} concerns KRaft. */
     public static final String MIGRATION = "/moldau_migration";
 
-    private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,8}");
+    private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,9}");
 
     /** Every node that must exist before all others, parents first. */
     public static final List<String> PERSISTENT = List.of(
@@ -71,7 +71,7 @@ public final class StorePaths {
     /** The names of nodes that are ids of brokers or partitions; no broker creates other names. */
     public static List<Integer> numbers(List<String> names) {
         return names.stream()
-                .filter(name -> NUMBER.matcher(name).matches())
+                .filter(name -> NUMBER.matcher(name).matches() && Long.parseLong(name) <= Integer.MAX_VALUE)
                 .map(Integer::valueOf)
                 .toList();
     }

@@ -19,6 +19,7 @@ public final class MemoryStore implements MetadataStore {
     private long sessionId;
     private boolean connected;
     private int commitsToLoseAnswersOf;
+    private @Nullable String denied;
 
     MemoryStore(MemoryTree tree, Loop loop) {
         this.tree = tree;
@@ -48,6 +49,11 @@ public final class MemoryStore implements MetadataStore {
 
     @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
+        String path = denied;
+        if (path != null && ops.stream().anyMatch(op -> op.path().startsWith(path))) {
+            answer(done, () -> Outcome.refused(StoreError.DENIED, path));
+            return;
+        }
         answer(done, () -> {
             Outcome<List<OpResult>> outcome = tree.commit(ops, sessionId);
             if (commitsToLoseAnswersOf > 0) {
@@ -96,6 +102,11 @@ public final class MemoryStore implements MetadataStore {
     /** The next {@code count} commits take effect, or fail, and their answers are lost. */
     public void loseAnswersOfCommits(int count) {
         commitsToLoseAnswersOf = count;
+    }
+
+    /** From now on the store refuses every transaction that writes a node below {@code path}. */
+    public void deny(String path) {
+        denied = path;
     }
 
     private MemoryTree.@Nullable Watch watch(Runnable action) {
