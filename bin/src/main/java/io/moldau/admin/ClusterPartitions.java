@@ -1,11 +1,14 @@
 package io.moldau.admin;
 
+import io.moldau.controller.policy.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import io.moldau.protocol.message.AlterPartitionReassignmentsResponse;
+import io.moldau.protocol.message.DescribeElectionRequest;
+import io.moldau.protocol.message.DescribeElectionResponse;
 import io.moldau.protocol.message.ElectLeadersRequest;
 import io.moldau.protocol.message.ElectLeadersRequest.TopicPartitions;
 import io.moldau.protocol.message.ElectLeadersResponse;
@@ -121,6 +124,50 @@ final class ClusterPartitions implements PartitionAdmin {
                                             errors)));
                     return errors;
                 });
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, ElectionPlan>> planUncleanElection(
+            Collection<TopicPartition> partitions) {
+        DescribeElectionRequest request = new DescribeElectionRequest(
+                TopicPartition.byTopic(partitions, TopicPartition::partition).entrySet().stream()
+                        .map(topic -> new DescribeElectionRequest.ElectionTopic(topic.getKey(), topic.getValue()))
+                        .toList());
+        return router.sendToController(
+                        request,
+                        request.apiKey().highestVersion(),
+                        DescribeElectionResponse.class,
+                        answer -> ResponseErrors.check(answer.errorCode()))
+                .thenApply(answer -> {
+                    Map<TopicPartition, ElectionPlan> plans = new TreeMap<>();
+                    Map<TopicPartition, ApiException> errors = new TreeMap<>();
+                    for (DescribeElectionResponse.PlannedElection each : answer.partitions()) {
+                        TopicPartition partition = new TopicPartition(each.topic(), each.partition());
+                        addError(partition, each.errorCode(), each.errorMessage(), errors);
+                        plans.put(
+                                partition,
+                                new ElectionPlan(
+                                        each.leader(),
+                                        errors.get(partition),
+                                        each.candidates().stream()
+                                                .map(ClusterPartitions::candidate)
+                                                .toList()));
+                    }
+                    return plans;
+                });
+    }
+
+    private static ElectionPlan.Candidate candidate(DescribeElectionResponse.ElectionCandidate replica) {
+        ElectionPlan.Status[] known = ElectionPlan.Status.values();
+        return new ElectionPlan.Candidate(
+                replica.brokerId(),
+                replica.status() >= 0 && replica.status() < known.length
+                        ? known[replica.status()]
+                        : ElectionPlan.Status.SILENT,
+                replica.wasInSync(),
+                replica.lastLeaderEpoch(),
+                replica.endOffset(),
+                replica.highWatermark());
     }
 
     private static void addError(

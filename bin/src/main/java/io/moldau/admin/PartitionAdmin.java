@@ -1,6 +1,7 @@
 package io.moldau.admin;
 
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.List;
@@ -56,4 +57,13 @@ public interface PartitionAdmin {
      * @return the partitions without a new leader, with the reason, which may be that none was needed
      */
     CompletableFuture<Map<TopicPartition, ApiException>> elect(Collection<TopicPartition> partitions, boolean unclean);
+
+    /**
+     * Says what an unclean election would do with each partition, and changes nothing. Needs ALTER on the cluster, like
+     * the election. Fails with UNSUPPORTED_VERSION if the controller is Kafka or of a release that compares no logs.
+     */
+    default CompletableFuture<Map<TopicPartition, ElectionPlan>> planUncleanElection(
+            Collection<TopicPartition> partitions) {
+        return CompletableFuture.failedFuture(new ApiException(ErrorCode.UNSUPPORTED_VERSION));
+    }
 }

@@ -1,8 +1,10 @@
 package io.moldau.cli;
 
+import io.moldau.admin.ElectionPlan;
 import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.controller.policy.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -30,6 +32,9 @@ public final class FakePartitions implements PartitionAdmin {
 
     /** Brokers that refuse to lead. */
     public final Set<Integer> notElected = new TreeSet<>();
+
+    /** What an unclean election would do; with none, the controller does not know the question. */
+    public final Map<TopicPartition, ElectionPlan> plans = new TreeMap<>();
 
     private final Map<String, TopicDescription> topics;
     private final Map<TopicPartition, List<Integer>> moving = new TreeMap<>();
@@ -103,6 +108,14 @@ public final class FakePartitions implements PartitionAdmin {
             }
         }
         return CompletableFuture.completedFuture(refused);
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, ElectionPlan>> planUncleanElection(
+            Collection<TopicPartition> partitions) {
+        return plans.isEmpty()
+                ? PartitionAdmin.super.planUncleanElection(partitions)
+                : CompletableFuture.completedFuture(plans);
     }
 
     private PartitionDescription find(TopicPartition partition) {

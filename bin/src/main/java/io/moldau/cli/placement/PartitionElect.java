@@ -1,6 +1,7 @@
 package io.moldau.cli.placement;
 
 import io.moldau.admin.Admin;
+import io.moldau.admin.ElectionPlan;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.cli.AdminCommand;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Lets the preferred leader, the first replica, take over the partitions that another",
-            "broker leads. With --unclean a replica that is not in sync may lead a partition",
-            "without a leader: records that only the lost replicas had are then gone."
+            "broker leads. With --unclean the longest log on a live broker leads a partition without",
+            "a leader: records that only absent replicas have are then gone. The command first shows",
+            "where each log ends, and what would be lost."
         })
 public final class PartitionElect extends AdminCommand {
 
@@ -44,7 +47,9 @@ public final class PartitionElect extends AdminCommand {
     @Option(names = "--unclean", description = "Elect a leader for partitions without one, and accept the loss")
     private boolean unclean;
 
-    @Option(names = "--dry-run", description = "Only show which partitions need an election")
+    @Option(
+            names = "--dry-run",
+            description = "Only show which partitions need an election, and with --unclean its outcome")
     private boolean dryRun;
 
     @Mixin
@@ -71,6 +76,8 @@ public final class PartitionElect extends AdminCommand {
                 }
             }
         }
+        Map<TopicPartition, ElectionPlan> plans =
+                unclean && !needed.isEmpty() ? preview(admin, console, needed.keySet()) : Map.of();
         Map<TopicPartition, ApiException> refused = needed.isEmpty() || dryRun
                 ? Map.of()
                 : ClusterOptions.await(admin.partitions().elect(needed.keySet(), unclean));
@@ -85,9 +92,12 @@ public final class PartitionElect extends AdminCommand {
                     each.getKey().partition(),
                     each.getValue().isOffline() ? null : each.getValue().leader(),
                     each.getValue().replicas().get(0),
-                    dryRun ? "to elect" : reason != null && isFailed ? reason.getMessage() : "elected");
+                    dryRun
+                            ? plannedResult(plans.get(each.getKey()))
+                            : reason != null && isFailed ? reason.getMessage() : "elected");
         }
-        listing.print(format.format(), console.out());
+        (unclean ? withPlans(listing, List.copyOf(needed.keySet()), plans) : listing)
+                .print(format.format(), console.out());
         if (needed.isEmpty()) {
             console.err()
                     .println(unclean ? "Every partition has a leader." : "Every partition has its preferred leader.");
@@ -95,6 +105,53 @@ public final class PartitionElect extends AdminCommand {
         if (failed > 0) {
             throw new Failure(failed + " of " + needed.size() + " partitions have no new leader");
         }
+    }
+
+    /** Goes to the error stream, so that the output stays one table or one JSON value. */
+    private static Map<TopicPartition, ElectionPlan> preview(
+            Admin admin, Console console, Collection<TopicPartition> partitions) {
+        Map<TopicPartition, ElectionPlan> plans = Map.of();
+        try {
+            plans = ClusterOptions.await(admin.partitions().planUncleanElection(partitions));
+            plans.forEach(
+                    (partition, plan) -> ElectionPreview.lines(partition, plan).forEach(console.err()::println));
+        } catch (ApiException e) {
+            if (e.error() != ErrorCode.UNSUPPORTED_VERSION) {
+                throw e;
+            }
+            console.err()
+                    .println(
+                            "The controller is Kafka or an earlier Moldau, and compares no logs: the first live replica leads, even if another has more records.");
+        }
+        console.err().flush();
+        return plans;
+    }
+
+    private static String plannedResult(@Nullable ElectionPlan plan) {
+        ApiException refusal = plan == null ? null : plan.refusal();
+        return refusal == null ? "to elect" : String.valueOf(refusal.getMessage());
+    }
+
+    private static Listing withPlans(
+            Listing listing, List<TopicPartition> rows, Map<TopicPartition, ElectionPlan> plans) {
+        List<ElectionPlan> planned = rows.stream()
+                .map(id -> plans.getOrDefault(id, new ElectionPlan(-1, null, List.of())))
+                .toList();
+        return listing.with("candidate", planned, plan -> plan.leader() < 0 ? null : plan.leader())
+                .with(
+                        "log_end",
+                        planned,
+                        plan -> ElectionPreview.leader(plan)
+                                .map(ElectionPlan.Candidate::endOffset)
+                                .filter(end -> end >= 0)
+                                .orElse(null))
+                .with(
+                        "away",
+                        planned,
+                        plan -> plan.candidates().stream()
+                                .filter(each -> each.status() == ElectionPlan.Status.AWAY)
+                                .map(ElectionPlan.Candidate::brokerId)
+                                .toList());
     }
 
     private boolean isNeeded(PartitionDescription partition) {
