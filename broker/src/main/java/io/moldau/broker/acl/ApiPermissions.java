@@ -141,6 +141,7 @@ public final class ApiPermissions {
                     READ_METADATA,
                     DESCRIBE_LOG_ENDS -> requires(CLUSTER_ACTION);
             case ELECT_LEADERS,
+                    DESCRIBE_ELECTION,
                     ALTER_PARTITION_REASSIGNMENTS,
                     UPDATE_FEATURES,
                     ALTER_QUORUM,
