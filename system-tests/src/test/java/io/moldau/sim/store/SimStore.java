@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link MetadataStore} of one process. It connects, notices missing pings, reconnects, and then resumes its
  * session or learns that it has expired. After a whole session timeout without a connection it reports the session as
- * lost, as Curator does, though the ensemble may keep it for a moment longer.
+ * lost, as Curator does, and its watches end; it continues that session if the ensemble still has it.
  *
  * <p>Lives on its process's loop; {@link #setPaused}, {@link #kill} and the faults of {@link SimZooKeeper} come from
  * outside.
@@ -43,6 +43,11 @@ public final class SimStore implements MetadataStore {
     private boolean connected;
     private long sessionId;
     private boolean sessionLives;
+
+    /** Whether the ensemble may still have the session, even if it was reported as lost. */
+    private boolean mayContinue;
+
+    private int losses;
     private boolean paused;
     private boolean gone;
 
@@ -90,8 +95,15 @@ public final class SimStore implements MetadataStore {
         });
     }
 
-    private static MemoryTree.@Nullable Watch watch(Session session, Runnable watch) {
-        return watch == NO_WATCH ? null : session.watch(watch);
+    private MemoryTree.@Nullable Watch watch(Session session, Runnable watch) {
+        int before = losses;
+        return watch == NO_WATCH
+                ? null
+                : session.watch(() -> {
+                    if (losses == before) {
+                        watch.run();
+                    }
+                });
     }
 
     @Override
@@ -166,7 +178,7 @@ public final class SimStore implements MetadataStore {
         }
         Link dialled = new Link(schedule, ensemble.way(machine));
         link = dialled;
-        long wanted = sessionLives ? sessionId : 0;
+        long wanted = mayContinue ? sessionId : 0;
         dialled.toServer.send("zk hello of " + this, () -> ensemble.onConnect(this, dialled, wanted));
         loop.schedule(sessionTimeoutMs / 3, () -> {
             if (link == dialled && !connected) {
@@ -183,11 +195,13 @@ public final class SimStore implements MetadataStore {
         } else {
             sessionId = id;
             sessionLives = true;
+            mayContinue = true;
             listener.accept(new SessionEvent.Established(id));
         }
     }
 
     void onExpired() {
+        mayContinue = false;
         hangUp();
         lose();
         loop.execute(this::connect);
@@ -236,6 +250,7 @@ public final class SimStore implements MetadataStore {
     private void lose() {
         if (sessionLives) {
             sessionLives = false;
+            losses++;
             listener.accept(new SessionEvent.Lost());
         }
     }

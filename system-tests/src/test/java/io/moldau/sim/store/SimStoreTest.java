@@ -140,8 +140,8 @@ class SimStoreTest {
         assertThat(one.events).endsWith(new SessionEvent.Suspended(), new SessionEvent.Lost());
         zooKeeper.start();
         advance(3 * TIMEOUT_MS);
-        assertThat(zooKeeper.tree().paths()).isEmpty();
-        assertThat(one.events).endsWith(new SessionEvent.Established(one.store.sessionId()));
+        assertThat(zooKeeper.tree().paths()).containsExactly("/patient");
+        assertThat(one.events).endsWith(one.events.get(0));
     }
 
     @Test
