@@ -46,6 +46,9 @@ public final class ZkMetadataStore implements MetadataStore {
 
     private static final long AUTHENTICATION_RETRY_MS = 1_000;
 
+    /** ZooKeeper closes the connection of a client that sends more, which fails all its other requests too. */
+    private static final int MAX_REQUEST_BYTES = Integer.getInteger("jute.maxbuffer", 0xfffff);
+
     private final Loop loop;
     private final ZkEnsemble ensemble;
     private final ZkAddress address;
@@ -189,6 +192,13 @@ public final class ZkMetadataStore implements MetadataStore {
     @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
         String first = ops.get(0).path();
+        long bytes = ops.stream().mapToLong(StoreOp::sizeBytes).sum();
+        if (bytes > MAX_REQUEST_BYTES) {
+            String problem =
+                    "commit at " + first + ": " + bytes + " bytes are more than jute.maxbuffer=" + MAX_REQUEST_BYTES;
+            loop.execute(() -> done.accept(Outcome.refused(StoreError.FAILED, problem)));
+            return;
+        }
         Consumer<CuratorEvent> onCommit = event -> done.accept(
                 event.getResultCode() == Code.OK.intValue()
                         ? Outcome.done(results(ops, event.getOpResults()))

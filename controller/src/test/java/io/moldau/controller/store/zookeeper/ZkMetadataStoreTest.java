@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.MetadataStoreContract;
+import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
+import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test has a chroot of its own on one server, which tests the chroot as well. */
@@ -74,6 +78,16 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
                 new ZkMetadataStore(loop(), ZkEnsemble.embedded(address), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         started.start(seen::add);
         return started;
+    }
+
+    @Test
+    void aCommitThatIsTooLargeIsRefusedAndKeepsTheConnection() {
+        CompletableFuture<Outcome<?>> answer = new CompletableFuture<>();
+        onLoop(() -> store.commit(List.of(StoreOp.create("/large", new byte[2 << 20])), answer::complete));
+        await(answer::isDone);
+
+        assertThat(answer.join().toString()).contains("jute.maxbuffer");
+        assertThat(events).hasSize(1);
     }
 
     private static Loop loop() {
