@@ -63,10 +63,6 @@ final class ClusterProbes implements ProbeAdmin {
         this.bootstrap = bootstrap;
     }
 
-    ClusterProbes(ClientRuntime runtime) {
-        this(runtime, List.of());
-    }
-
     @Override
     public List<BrokerDescription> bootstrapServers() {
         return bootstrap.stream()

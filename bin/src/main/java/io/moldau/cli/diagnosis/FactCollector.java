@@ -117,17 +117,26 @@ final class FactCollector {
         Map<Integer, Probe> probes = BrokerSurvey.of(admin.probes(), cluster);
         List<Integer> reachableBrokers = reachableBrokers(cluster, probes);
         QuorumFacts quorum = awaitOr("the state of the quorum", quorum(), QuorumFacts.NONE);
-        Map<TopicPartition, Reassignment> reassignments =
-                cluster.controller() < 0 || quorum.lacksLeader() || !isReady(probes.get(cluster.controller()))
-                        ? Map.of()
-                        : awaitOr("the reassignments", admin.partitions().reassignments(), Map.of());
+        Probe controller = probes.get(cluster.controller());
+        CompletableFuture<Map<TopicPartition, Reassignment>> moving =
+                cluster.controller() < 0 || quorum.lacksLeader() || !isReady(controller)
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : admin.partitions().reassignments();
+        Map<TopicPartition, Reassignment> reassignments = awaitOr("the reassignments", moving, Map.of());
         Map<String, Map<String, ConfigValue>> topicSettings = new HashMap<>();
         awaitOr("the settings of topics", topics, Map.<ConfigResource, List<ConfigValue>>of())
                 .forEach((topic, values) -> topicSettings.put(topic.name(), byKey(values)));
         List<LaggingReplica> lagging = laggingReplicas(cluster, reachableBrokers);
+        if (!lagging.isEmpty()) {
+            cluster = awaitOr("which replicas have joined their ISR", admin.cluster(), cluster);
+        }
+        if (controller instanceof Answered && wasNotServed(moving)) {
+            // Metadata names the last controller, also when that has resigned and no other is elected.
+            cluster = new ClusterDescription(cluster.id(), -1, cluster.brokers(), cluster.topics());
+        }
         return Facts.of(
                 clock.instant(),
-                lagging.isEmpty() ? cluster : awaitOr("which replicas have joined their ISR", admin.cluster(), cluster),
+                cluster,
                 probes,
                 reassignments,
                 lagging,
@@ -164,6 +173,18 @@ final class FactCollector {
                                 && refused.error() == ErrorCode.LEADER_NOT_AVAILABLE
                         ? CompletableFuture.completedFuture(QuorumFacts.NO_LEADER)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Whether a completed request has failed for want of an answer, rather than of a permission. */
+    private static boolean wasNotServed(CompletableFuture<?> request) {
+        try {
+            ClusterOptions.await(request);
+            return false;
+        } catch (ApiException e) {
+            return e.error().isRetriable();
+        } catch (UnreachableException e) {
+            return false;
+        }
     }
 
     /** A request to a controller that is not ready would wait until its timeout. */

@@ -63,7 +63,8 @@ enum HealthCheck implements Check {
                         "the cluster has no controller",
                         "no partition gets a new leader, and topics cannot be changed",
                         "check that ZooKeeper or the quorum runs and that the brokers reach it: the first that does becomes"
-                                + " controller, and each says in its server.log why it does not");
+                                + " controller, and each says in its server.log why it does not; if the metadata is lost:"
+                                + " moldau recover");
             }
         }
     },

@@ -2,17 +2,24 @@ package io.moldau.cli.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.PartitionAdmin;
 import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Reason;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -105,6 +112,26 @@ class ClusterHealthTest {
         assertThat(health()).isEqualTo(1);
 
         assertThat(console.out()).contains("degraded: broker 2 advertises here:9093, where no process listens");
+    }
+
+    @Test
+    void aControllerThatOnlyTheMetadataNamesIsNone() {
+        PartitionAdmin resigned = proxy(
+                PartitionAdmin.class,
+                (self, method, arguments) ->
+                        CompletableFuture.failedFuture(new ApiException(ErrorCode.NOT_CONTROLLER)));
+        Admin cluster = proxy(
+                Admin.class,
+                (self, method, arguments) ->
+                        method.getName().equals("partitions") ? resigned : method.invoke(admin, arguments));
+
+        assertThat(console.run(c -> new ClusterHealth(c, bootstrap -> cluster, InstantSource.system(), this::onPause)))
+                .isEqualTo(2);
+        assertThat(console.out()).contains("broken: the cluster has no controller");
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test

@@ -81,6 +81,8 @@ public final class MembershipAlarms {
             looksWithoutStore = 0;
             alarms.clear(NO_STORE);
             readController();
+        } else if (alarms.raised().stream().anyMatch(alarm -> alarm.level() == Level.RESTART)) {
+            alarms.clear(NO_STORE); // its remedy would contradict that one
         } else if (++looksWithoutStore >= patienceInLooks) {
             readsWithoutController = 0;
             alarms.clear(NO_CONTROLLER);
