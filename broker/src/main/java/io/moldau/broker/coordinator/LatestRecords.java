@@ -14,11 +14,11 @@ final class LatestRecords implements RecordSink {
 
     @Override
     public void accept(ByteBuffer key, @Nullable ByteBuffer value) {
+        RecordKey own = RecordKey.of(key);
+        pending.supersede(own);
         if (value == null) {
-            values.remove(RecordKey.of(key));
+            values.remove(own);
         } else {
-            RecordKey own = RecordKey.of(key);
-            pending.supersede(own);
             values.put(own, RecordKey.copy(value));
         }
     }

@@ -26,12 +26,15 @@ final class ExpirySweep {
     /** The number of groups that one task checks. */
     private static final int GROUPS_PER_TASK = 500;
 
+    private static final long RETRY_MS = 10_000;
+
     private final ShardContext context;
     private final Groups groups;
     private final OffsetExpiry expiry;
     private Loop.@Nullable Timer timer;
     private boolean stopped;
     private Map<String, Long> deletedTopics = Map.of();
+    private boolean retrying;
 
     ExpirySweep(ShardContext context, Groups groups, OffsetExpiry expiry) {
         this.context = context;
@@ -49,7 +52,6 @@ final class ExpirySweep {
                 empty.store();
             }
         });
-        deleteOffsets(deletedTopics);
         long nowMs = context.clock().wallMs();
         walk(
                 context.stored().groupIds().iterator(),
@@ -63,10 +65,15 @@ final class ExpirySweep {
         deleteOffsets(topics.stream().distinct().collect(Collectors.toMap(topic -> topic, topic -> Long.MAX_VALUE)));
     }
 
-    /** Deletes the offsets that were committed before the deletion of their topic, now and with each sweep. */
+    /** Deletes the offsets that were committed before the deletion of their topic. */
     void onDeletedTopics(Map<String, Long> deletedAtMs) {
         deletedTopics = deletedAtMs;
         deleteOffsets(deletedAtMs);
+    }
+
+    /** The wall time up to which offsets of this topic belong to a deleted one; the lowest long if none is known. */
+    long deletedAtMs(String topic) {
+        return deletedTopics.getOrDefault(topic, Long.MIN_VALUE);
     }
 
     private void deleteOffsets(Map<String, Long> deletedAtMs) {
@@ -110,6 +117,13 @@ final class ExpirySweep {
     private void onDeleted(ErrorCode error) {
         if (error != ErrorCode.NONE) {
             LOG.warn("{}: failed to delete offsets, which may return after a failover: {}", context.partition(), error);
+            if (!retrying && !deletedTopics.isEmpty()) {
+                retrying = true;
+                context.loop().schedule(RETRY_MS, () -> {
+                    retrying = false;
+                    deleteOffsets(deletedTopics);
+                });
+            }
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,11 @@ final class GroupOffsets {
     private final ShardContext context;
     private final Groups groups;
 
-    GroupOffsets(ShardContext context, Groups groups) {
+    private final ToLongFunction<String> deletedAtMs;
+
+    /** @param deletedAtMs by topic, the wall time up to which its offsets belong to a deleted topic of that name */
+    GroupOffsets(ShardContext context, Groups groups, ToLongFunction<String> deletedAtMs) {
+        this.deletedAtMs = deletedAtMs;
         this.context = context;
         this.groups = groups;
     }
@@ -93,7 +98,7 @@ final class GroupOffsets {
         for (OffsetCommitRequestTopic topic : request.topics()) {
             for (OffsetCommitRequestPartition partition : topic.partitions()) {
                 if (fits(partition)) {
-                    CommittedOffset offset = offset(partition, request.retentionTimeMs(), nowMs);
+                    CommittedOffset offset = offset(topic.name(), partition, request.retentionTimeMs(), nowMs);
                     records.put(
                             new TopicPartition(topic.name(), partition.partitionIndex()),
                             new OffsetCommitted(request.groupId(), topic.name(), partition.partitionIndex(), offset));
@@ -108,13 +113,16 @@ final class GroupOffsets {
         return metadata == null || metadata.length() <= context.config().maxOffsetMetadataLength();
     }
 
-    private static CommittedOffset offset(OffsetCommitRequestPartition partition, long retentionMs, long nowMs) {
+    /** An offset is younger than the last deletion of its topic, whatever the clocks of other machines say. */
+    private CommittedOffset offset(String topic, OffsetCommitRequestPartition partition, long retentionMs, long nowMs) {
         String metadata = partition.committedMetadata();
         return new CommittedOffset(
                 partition.committedOffset(),
                 partition.committedLeaderEpoch(),
                 metadata == null ? "" : metadata,
-                partition.commitTimestamp() < 0 ? nowMs : partition.commitTimestamp(),
+                Math.max(
+                        partition.commitTimestamp() < 0 ? nowMs : partition.commitTimestamp(),
+                        deletedAtMs.applyAsLong(topic) + 1),
                 retentionMs < 0 ? CommittedOffset.NO_EXPIRY : saturatedAdd(nowMs, retentionMs));
     }
 
@@ -156,11 +164,11 @@ final class GroupOffsets {
         });
     }
 
-    private static List<OffsetFetchResponseTopics> all(OffsetTable table) {
+    private List<OffsetFetchResponseTopics> all(OffsetTable table) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
         table.topics().forEach((topic, offsets) -> {
             List<OffsetFetchResponsePartitions> partitions = new ArrayList<>(offsets.size());
-            offsets.forEach((partition, offset) -> partitions.add(response(partition, offset)));
+            offsets.forEach((partition, offset) -> partitions.add(response(topic, partition, offset)));
             topics.add(new OffsetFetchResponseTopics(topic, partitions));
         });
         return topics;
@@ -170,8 +178,7 @@ final class GroupOffsets {
      * Each partition once, however often the request names it: a response can be a thousand times as large as its
      * request.
      */
-    private static List<OffsetFetchResponseTopics> selectOffsets(
-            OffsetTable table, List<OffsetFetchRequestTopics> requested) {
+    private List<OffsetFetchResponseTopics> selectOffsets(OffsetTable table, List<OffsetFetchRequestTopics> requested) {
         Set<TopicPartition> seen = new HashSet<>();
         List<OffsetFetchResponseTopics> topics = new ArrayList<>(requested.size());
         for (OffsetFetchRequestTopics topic : requested) {
@@ -179,7 +186,7 @@ final class GroupOffsets {
                     new ArrayList<>(topic.partitionIndexes().size());
             for (int partition : topic.partitionIndexes()) {
                 if (seen.add(new TopicPartition(topic.name(), partition))) {
-                    partitions.add(response(partition, table.get(topic.name(), partition)));
+                    partitions.add(response(topic.name(), partition, table.get(topic.name(), partition)));
                 }
             }
             topics.add(new OffsetFetchResponseTopics(topic.name(), partitions));
@@ -204,8 +211,9 @@ final class GroupOffsets {
                 partition, NO_OFFSET, CommittedOffset.NO_LEADER_EPOCH, "", error.code());
     }
 
-    private static OffsetFetchResponsePartitions response(int partition, @Nullable CommittedOffset offset) {
-        return offset == null
+    /** The offset of a deleted topic is unknown even while the log refuses its tombstone. */
+    private OffsetFetchResponsePartitions response(String topic, int partition, @Nullable CommittedOffset offset) {
+        return offset == null || offset.commitTimestampMs() <= deletedAtMs.applyAsLong(topic)
                 ? unknown(partition, ErrorCode.NONE)
                 : new OffsetFetchResponsePartitions(
                         partition, offset.offset(), offset.leaderEpoch(), offset.metadata(), ErrorCode.NONE.code());

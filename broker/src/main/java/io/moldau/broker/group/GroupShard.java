@@ -47,10 +47,10 @@ public final class GroupShard implements ActiveCoordinator {
         this.context = context;
         this.groups = new Groups(context);
         OffsetExpiry expiry = new OffsetExpiry(context, groups);
-        this.offsets = new GroupOffsets(context, groups);
         this.deletions = new GroupDeletions(context, groups, expiry);
         this.views = new GroupViews(context, groups);
         this.sweep = new ExpirySweep(context, groups, expiry);
+        this.offsets = new GroupOffsets(context, groups, sweep::deletedAtMs);
     }
 
     /** Loads the groups that have members, and starts to expire offsets. */

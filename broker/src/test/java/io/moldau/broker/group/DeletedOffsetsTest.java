@@ -93,4 +93,20 @@ class DeletedOffsetsTest {
         assertAfterCommit(8);
         assertThat(fixture.committed(TOPIC, 1)).isEqualTo(5);
     }
+
+    @Test
+    void noClientGetsTheOffsetOfADeletedTopicWhileTheLogRefusesItsTombstone() {
+        fixture.commitSimply(TOPIC, 0, 3);
+        fixture.journal.refuseOnce(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        long aheadMs = fixture.scheduler.clock().wallMs() + 60_000;
+        fixture.loop.call(() -> fixture.shard.onDeletedTopics(Map.of(TOPIC, aheadMs)));
+        assertThat(fixture.state.offsets(GroupFixture.GROUP).topic(TOPIC)).containsOnlyKeys(0);
+        assertThat(fixture.committed(TOPIC, 0)).isEqualTo(-1);
+
+        fixture.commitSimply(TOPIC, 1, 5); // for the successor, although the controller's clock is ahead
+        fixture.scheduler.advance(30_000);
+
+        assertThat(fixture.state.offsets(GroupFixture.GROUP).topic(TOPIC)).containsOnlyKeys(1);
+        assertThat(fixture.committed(TOPIC, 1)).isEqualTo(5);
+    }
 }
