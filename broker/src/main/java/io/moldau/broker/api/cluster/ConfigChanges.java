@@ -6,7 +6,9 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.ConfigWriter;
+import io.moldau.controller.store.TransactionSize;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Loop;
@@ -133,6 +135,9 @@ public final class ConfigChanges {
         if (!contradictions.isEmpty()) {
             throw validator.refusal(String.join("; ", contradictions));
         }
+        TransactionSize.problemOf("the settings", ConfigNode.encode(after)).ifPresent(problem -> {
+            throw new ApiException(ErrorCode.INVALID_CONFIG, problem);
+        });
         return after;
     }
 
