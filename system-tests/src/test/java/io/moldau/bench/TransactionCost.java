@@ -52,6 +52,7 @@ final class TransactionCost {
 
     private static void measure(BrokerKind kind) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(kind, BrokerFixture.freshDirectory("TransactionCost-" + kind))
+                .with("moldau.transaction.version", "2")
                 .asInProduction()
                 .start()) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A producer of kafka-clients 4.3.1 gets a new epoch with each transaction (KIP-890) as long as every broker is Moldau.
+ * A producer of kafka-clients 4.3.1 gets a new epoch with each transaction (KIP-890) where that is allowed, until a Kafka broker joins.
  * It goes on while its coordinator dies, while a Kafka 3.9.2 broker joins, leads everything, and is replaced again.
  */
 @Tag("chaos")
@@ -49,7 +50,7 @@ class TransactionVersionIT {
     private final Path end = cluster.broker(1).directory().resolveSibling("end");
 
     private static void settings(BrokerProcess broker) {
-        broker.with("auto.leader.rebalance.enable", "false");
+        broker.with("auto.leader.rebalance.enable", "false").with("moldau.transaction.version", "2");
     }
 
     @AfterEach
@@ -94,7 +95,16 @@ class TransactionVersionIT {
             cluster.add(BrokerKind.underTest(), KAFKA, TransactionVersionIT::settings);
             partitions.forEach(partition -> view.awaitState(partition, Set.of(2, KAFKA), Set.of(2, KAFKA)));
             view.electPreferred(partitions);
-            awaitEpochs("without Kafka");
+            awaitOneEpoch(); // only producers that start from now on get version 2 again
+            ClusterView.await("version 2 for new producers", () -> {
+                try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+                    return admin.describeFeatures()
+                            .featureMetadata()
+                            .get()
+                            .finalizedFeatures()
+                            .containsKey("transaction.version");
+                }
+            });
 
             Files.createFile(end);
             assertThat(writer.awaitExit(Limits.HANG)).as(writer::tail).isZero();

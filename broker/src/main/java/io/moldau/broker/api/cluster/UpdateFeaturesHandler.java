@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Raises or lowers the one feature of a cluster, {@code transaction.version} (KIP-584). Its level is a setting for all
@@ -28,12 +27,7 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     /** The type of an update that may not lower the level. */
     private static final int UPGRADE = 1;
 
-    private final @Nullable ConfigChanges changes;
-
-    /** Refuses every update. */
-    public UpdateFeaturesHandler() {
-        this.changes = null;
-    }
+    private final ConfigChanges changes;
 
     public UpdateFeaturesHandler(ConfigChanges changes) {
         this.changes = changes;
@@ -74,7 +68,7 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     private void update(
             Request request, FeatureUpdateKey update, boolean validateOnly, Consumer<Optional<ApiException>> done) {
         int level = Math.max(0, update.maxVersionLevel());
-        if (changes == null || !update.feature().equals(ClusterFeatures.TRANSACTION_VERSION)) {
+        if (!update.feature().equals(ClusterFeatures.TRANSACTION_VERSION)) {
             done.accept(Optional.of(new ApiException(ErrorCode.INVALID_REQUEST, "this cluster has no such feature")));
             return;
         } else if (level > FinalizedFeatures.EPOCH_PER_TRANSACTION) {

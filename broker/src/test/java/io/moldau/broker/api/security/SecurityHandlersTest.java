@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
@@ -17,9 +16,6 @@ import io.moldau.protocol.message.DescribeClientQuotasRequest.ComponentData;
 import io.moldau.protocol.message.DescribeClientQuotasResponse;
 import io.moldau.protocol.message.DescribeClientQuotasResponse.EntityData;
 import io.moldau.protocol.message.DescribeClientQuotasResponse.ValueData;
-import io.moldau.protocol.message.UpdateFeaturesRequest;
-import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
-import io.moldau.protocol.message.UpdateFeaturesResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +34,6 @@ class SecurityHandlersTest extends StoreFixture {
 
     private ApiHandler<?>[] handlers() {
         List<ApiHandler<?>> handlers = new ArrayList<>(RefusedApi.all());
-        handlers.add(new UpdateFeaturesHandler());
         handlers.add(new CreateAclsHandler(null, loop));
         handlers.add(new DescribeClientQuotasHandler(store, loop));
         return handlers.toArray(ApiHandler<?>[]::new);
@@ -120,22 +115,9 @@ class SecurityHandlersTest extends StoreFixture {
         AclCreation acl = AclCreation.builder().resourceName("t").build();
         CreateAclsResponse acls = served.ask(new CreateAclsRequest(List.of(acl, acl)), CreateAclsResponse.class)
                 .response();
-        UpdateFeaturesResponse features = served.ask(
-                        UpdateFeaturesRequest.builder()
-                                .featureUpdates(List.of(FeatureUpdateKey.builder()
-                                        .feature("metadata.version")
-                                        .build()))
-                                .build(),
-                        UpdateFeaturesResponse.class)
-                .response();
 
         assertThat(acls.results())
                 .hasSize(2)
                 .allMatch(result -> result.errorCode() == ErrorCode.SECURITY_DISABLED.code());
-        assertThat(features.errorCode()).isZero();
-        assertThat(features.results()).singleElement().satisfies(result -> {
-            assertThat(result.feature()).isEqualTo("metadata.version");
-            assertThat(result.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
-        });
     }
 }
