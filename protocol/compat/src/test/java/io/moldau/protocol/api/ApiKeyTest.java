@@ -41,10 +41,13 @@ class ApiKeyTest {
                         range(74, 79),
                         range(88, 92),
                         range(1000, 1006),
+                        range(1008, 1008),
                         range(1010, 1012),
                         range(1015, 1022),
                         range(1025, 1025),
-                        range(1032, 1033))
+                        range(1032, 1033),
+                        range(1040, 1040),
+                        range(1060, 1062))
                 .flatMap(IntStream::boxed)
                 .toList();
         assertThat(ApiKey.values()).extracting(key -> (int) key.id()).isEqualTo(expected);
