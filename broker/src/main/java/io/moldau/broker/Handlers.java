@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
@@ -152,7 +153,7 @@ record Handlers(
                 awaitingMetadata(new MetadataHandler(metadata, clusterId, creation)),
                 awaitingMetadata(new DescribeClusterHandler(metadata, clusterId)),
                 new UpdateFeaturesHandler(changes),
-                new DescribeBrokerHandler(brokerId, ports.clock()),
+                new DescribeBrokerHandler(brokerId, ports.clock(), ports.alarms(), FormerBrokers.of(metadata)),
                 awaitingMetadata(
                         new DescribeConfigsHandler(configs.broker(), brokerId, configs.topics(), metadata, loggers)),
                 new AlterClientQuotasHandler(changes),

@@ -99,7 +99,7 @@ final class UnconfirmedTopics {
 
     private void mark(ConfigEntity topic, Consumer<Boolean> done) {
         Map<String, String> known = marked(configs.of(topic));
-        new ConfigWriter(store).change(topic, stored -> stored.isEmpty() ? known : marked(stored), written -> {
+        new ConfigWriter(store).change(topic, known, UnconfirmedTopics::marked, written -> {
             if (written.error().filter(StoreError::isConnection).isPresent()) {
                 loop.schedule(RETRY_MS, () -> mark(topic, done));
                 return;

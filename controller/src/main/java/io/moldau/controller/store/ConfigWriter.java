@@ -1,5 +1,6 @@
 package io.moldau.controller.store;
 
+import java.util.function.Function;
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +31,21 @@ public final class ConfigWriter {
             ConfigEntity entity,
             UnaryOperator<Map<String, String>> change,
             Consumer<Outcome<Map<String, String>>> done) {
-        attempt(entity, change, done, MAX_ATTEMPTS);
+        change(entity, Map.of(), change, done);
+    }
+
+    /** @param ifMissing stands for the stored settings if the entity has no node */
+    public void change(
+            ConfigEntity entity,
+            Map<String, String> ifMissing,
+            UnaryOperator<Map<String, String>> change,
+            Consumer<Outcome<Map<String, String>>> done) {
+        attempt(entity, node -> change.apply(node.orElse(ifMissing)), done, MAX_ATTEMPTS);
     }
 
     private void attempt(
             ConfigEntity entity,
-            UnaryOperator<Map<String, String>> change,
+            Function<Optional<Map<String, String>>, Map<String, String>> change,
             Consumer<Outcome<Map<String, String>>> done,
             int attemptsLeft) {
         String path = StorePaths.config(entity);
@@ -48,7 +58,7 @@ public final class ConfigWriter {
             }
             Optional<StoredNode> node = outcome.value();
             Map<String, String> before = stored.value();
-            Map<String, String> after = change.apply(before);
+            Map<String, String> after = change.apply(node.map(present -> before));
             if (after.equals(before)) {
                 done.accept(Outcome.done(before));
                 return;

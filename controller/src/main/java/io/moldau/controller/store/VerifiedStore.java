@@ -50,6 +50,9 @@ public final class VerifiedStore implements MetadataStore {
     /** Counts the events: the check of an earlier connection is not continued. */
     private int connection;
 
+    /** The session that has a watch on the cluster's id, or 0. */
+    private long watchedIn;
+
     public VerifiedStore(MetadataStore store, Loop loop, Alarms alarms) {
         this.store = store;
         this.loop = loop;
@@ -63,6 +66,28 @@ public final class VerifiedStore implements MetadataStore {
      */
     public void expect(String clusterId, int brokerId, LongSupplier count) {
         expected = new Expected(clusterId, brokerId, count);
+        watchClusterId();
+    }
+
+    /** A tool that deletes the cluster's nodes leaves the sessions alive. */
+    private void watchClusterId() {
+        if (watchedIn != store.sessionId()) {
+            watchedIn = store.sessionId();
+            store.read(StorePaths.CLUSTER_ID, this::onClusterIdChanged, read -> watchedIn = read.isDone() ? watchedIn : 0);
+        }
+    }
+
+    private void onClusterIdChanged() {
+        watchedIn = 0;
+        // A watch may also run without a change, and users need not hear of that.
+        store.read(StorePaths.CLUSTER_ID, read -> {
+            Outcome<Optional<String>> id = read.map(node -> node.map(found -> ClusterIdNode.decode(found.data())));
+            if (id.isDone() && expected != null && id.value().equals(Optional.of(expected.clusterId()))) {
+                watchClusterId();
+            } else if (read.isDone()) {
+                recheck();
+            }
+        });
     }
 
     /** Checks the present connection again: a user has found the store changed in a way that no broker changes it. */
@@ -149,6 +174,7 @@ public final class VerifiedStore implements MetadataStore {
             refusal = null;
             alarms.clear(ALARM);
             release();
+            watchClusterId();
             listener.accept(
                     event instanceof SessionEvent.Established ? new SessionEvent.Established(sessionId()) : event);
             return;

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -124,6 +125,15 @@ public final class ConfigChanges {
         }
     }
 
+    /** No tool deletes the settings of a broker or a living topic, so a change must not start from none. */
+    private Map<String, String> ifMissing(ConfigEntity entity) {
+        Map<String, String> known = new TreeMap<>(entity.kind().isOfClients() ? Map.of() : configs.of(entity));
+        if (entity.kind() == ConfigEntity.Kind.TOPICS && !known.isEmpty()) {
+            known.put(TopicConfig.UNCONFIRMED, "true");
+        }
+        return known;
+    }
+
     /**
      * Refuses settings that contradict each other, except for contradictions that are stored already: these must not
      * block other changes.
@@ -166,6 +176,7 @@ public final class ConfigChanges {
         AtomicReference<Optional<ApiException>> refusal = new AtomicReference<>(Optional.empty());
         writer.change(
                 entity,
+                ifMissing(entity),
                 stored -> {
                     try {
                         return edit.apply(stored);

@@ -1,0 +1,69 @@
+package io.moldau.broker.log.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.controller.store.WitnessNode;
+import io.moldau.protocol.api.TopicPartition;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Stored samples of version 1 of each format: every later release must read them. */
+class OwnFilesTest {
+
+    private final MemoryDisk disk = new MemoryDisk("disk");
+
+    @Test
+    void theNoteOfAStray() throws Exception {
+        String sample = """
+                version=1
+                compacted=true
+                log.start.offset=7
+                partition=3
+                reason=the cluster has no such partition\\: größer
+                time.ms=1798230000000
+                topic=orders
+                """;
+        var note = new StrayNote(new TopicPartition("orders", 3), 1798230000000L, 7, true, "the cluster has no such partition: größer");
+        disk.createDirectory("stray");
+        note.write(disk, "stray");
+
+        assertThat(WholeFile.readText(disk, "stray/" + StrayNote.NAME)).isEqualTo(sample);
+        assertThat(StrayNote.read(disk, "stray")).isEqualTo(note);
+    }
+
+    @Test
+    void theWitnessOnDiskAndInTheStore() throws Exception {
+        var file = new WitnessFile(42, List.of("/config/brokers/<default>", "/config/topics/orders"));
+        file.write(disk);
+
+        assertThat(WholeFile.readText(disk, WitnessFile.NAME)).isEqualTo("""
+                version=1
+                count=42
+                settings.0=/config/brokers/<default>
+                settings.1=/config/topics/orders
+                """);
+        assertThat(WitnessFile.read(disk)).isEqualTo(file);
+        byte[] node = "{\"version\":1,\"count\":42}".getBytes(StandardCharsets.UTF_8);
+        assertThat(WitnessNode.encode(42)).isEqualTo(node);
+        assertThat(WitnessNode.decode(node)).isEqualTo(42);
+    }
+
+    @Test
+    void theOtherDirectories() throws Exception {
+        var file = new DirectoriesFile("/data/a", List.of("/data/b c"));
+        file.write(disk);
+
+        assertThat(WholeFile.readText(disk, DirectoriesFile.NAME)).isEqualTo("version=1\nother.0=/data/b c\nself=/data/a\n");
+        assertThat(DirectoriesFile.read(disk)).isEqualTo(file);
+    }
+
+    @Test
+    void anUnknownVersionIsNotMisread() throws Exception {
+        WholeFile.replaceText(disk, WitnessFile.NAME, "version=2\ncount=1\n");
+
+        assertThatThrownBy(() -> WitnessFile.read(disk)).hasMessageContaining("unknown version");
+    }
+}

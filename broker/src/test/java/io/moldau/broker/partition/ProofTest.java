@@ -1,0 +1,200 @@
+package io.moldau.broker.partition;
+
+import static io.moldau.broker.partition.PartitionFixture.BROKER;
+import static io.moldau.broker.partition.PartitionFixture.TOPIC_ID;
+import static io.moldau.broker.partition.PartitionFixture.ZERO;
+import static io.moldau.broker.partition.PartitionFixture.facts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.log.Batches;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.StrayNote;
+import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** What a replica with three acknowledged records of leader epoch 4 does with each kind of evidence. */
+class ProofTest {
+
+    private static final Uuid OTHER_ID = new Uuid(5, 6);
+    private static final List<Integer> ALONE = List.of(BROKER);
+    private static final List<Integer> BOTH = List.of(BROKER, 2);
+    private static final int DELETING = -2;
+
+    private final PartitionFixture fixture = new PartitionFixture(1);
+
+    ProofTest() {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, ALONE, ALONE);
+        fixture.append(ZERO, Batches.of(3, 1), 1, 0);
+        fixture.restart();
+    }
+
+    private List<String> strays() throws IOException {
+        return fixture.disk.list("").stream().filter(name -> name.endsWith("-stray")).toList();
+    }
+
+    private void assertSetAside(String reason) throws IOException, MalformedFileException {
+        assertThat(strays()).hasSize(1);
+        String stray = strays().get(0);
+        assertThat(fixture.disk.size(stray + "/00000000000000000000.log")).isPositive();
+        assertThat(Objects.requireNonNull(StrayNote.read(fixture.disk, stray)).reason()).contains(reason);
+    }
+
+    private void assertDeleted() throws IOException {
+        assertThat(strays()).isEmpty();
+        assertThat(fixture.disk.exists("topic-0")).isFalse();
+    }
+
+    private void unconfirm() {
+        fixture.with(TopicConfig.UNCONFIRMED, true).restart();
+    }
+
+    private void truncateTo(long offset) {
+        fixture.follow(ZERO, TOPIC_ID, 5, 2, List.of(2), BOTH);
+        FollowerLog log = fixture.fetchers.orders.get(ZERO).replica();
+        fixture.loopOf(ZERO).execute(() -> log.truncateTo(offset));
+        fixture.scheduler.runReady();
+    }
+
+    @Test
+    void aMarkForDeletionOfThisTopicIsProof() throws IOException {
+        fixture.stop(ZERO, DELETING, true);
+        assertDeleted();
+    }
+
+    @Test
+    void aMoveInALaterEpochIsProof() throws IOException {
+        fixture.describe(ZERO, 5, 2, List.of(2));
+        assertDeleted();
+    }
+
+    @Test
+    void aMoveInAnEpochThatTheLogKnowsIsNone() throws Exception {
+        fixture.describe(ZERO, 4, 2, List.of(2));
+        assertSetAside("the log has reached epoch 4");
+    }
+
+    @Test
+    void aMissingTopicIsNone() throws Exception {
+        fixture.stored = new TopicFacts(null, true);
+        fixture.stop(ZERO, DELETING, true);
+        assertSetAside("no such partition");
+    }
+
+    @Test
+    void theDeletionOfAnotherTopicOfThisNameIsNone() throws Exception {
+        fixture.stored = facts(OTHER_ID, ALONE, true);
+        fixture.stop(ZERO, DELETING, true);
+        assertSetAside("topic id " + TOPIC_ID);
+    }
+
+    @Test
+    void aTopicWithoutAnIdIsNone() throws Exception {
+        fixture.stored = facts(null, ALONE, true);
+        fixture.stop(ZERO, DELETING, true);
+        assertSetAside("id of its topic is unknown");
+    }
+
+    @Test
+    void nothingIsProofWhileTheTopicIsUnconfirmed() throws Exception {
+        unconfirm();
+        fixture.stop(ZERO, DELETING, true);
+        assertSetAside("unconfirmed");
+    }
+
+    @Test
+    void aNewTopicOfThisNameIsNone() throws Exception {
+        assertThat(fixture.create(ZERO, OTHER_ID)).isEqualTo(ErrorCode.NONE);
+        assertSetAside("has " + OTHER_ID);
+    }
+
+    @Test
+    void aNewTopicDoesNotInheritRecordsThatLackATopicId() throws Exception {
+        fixture.disk.delete("topic-0/partition.metadata");
+        fixture.restart();
+        assertThat(fixture.create(ZERO, OTHER_ID)).isEqualTo(ErrorCode.NONE);
+        assertSetAside("topic id none");
+    }
+
+    @Test
+    void lateRequestsChangeNothing() {
+        fixture.follow(ZERO, TOPIC_ID, 5, BROKER, ALONE, ALONE);
+        fixture.stored = facts(TOPIC_ID, ALONE, false);
+
+        assertThat(fixture.stop(ZERO, DELETING, false)).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+        assertThat(fixture.stop(ZERO, DELETING, true)).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+        assertThat(fixture.stop(ZERO, 9, true)).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+        assertThat(fixture.create(ZERO, OTHER_ID)).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
+
+        assertThat(fixture.find(ZERO).role()).isInstanceOf(Role.Leader.class);
+        assertThat(fixture.find(ZERO).highWatermark()).isEqualTo(3);
+        assertThat(fixture.alarms.raised()).isEmpty();
+    }
+
+    @Test
+    void anInSyncReplicaWithAnotherTopicsLogKeepsItAndSaysSo() {
+        assertThat(fixture.follow(ZERO, OTHER_ID, 5, BROKER, ALONE, ALONE)).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
+
+        assertThat(fixture.alarms.isRaised("log-of-other-topic")).isTrue();
+        assertThat(fixture.find(ZERO).log().mayRemoveRecords()).isFalse();
+    }
+
+    @Test
+    void aFollowerTakesNoRoleFromAnEpochBeforeItsLog() {
+        assertThat(fixture.follow(ZERO, TOPIC_ID, 3, 2, BOTH, BOTH)).isEqualTo(ErrorCode.STALE_CONTROLLER_EPOCH);
+        assertThat(fixture.alarms.isRaised("log-ahead-of-store")).isTrue();
+        assertThat(fixture.logsAhead).isOne();
+
+        assertThat(fixture.follow(ZERO, TOPIC_ID, 5, 2, BOTH, BOTH)).isEqualTo(ErrorCode.NONE);
+        assertThat(fixture.alarms.raised()).isEmpty();
+    }
+
+    @Test
+    void aFollowerSetsAcknowledgedRecordsAsideAndCopiesAgain() throws Exception {
+        truncateTo(0);
+
+        assertSetAside("acknowledged records from offset 0 to 2");
+        assertThat(fixture.find(ZERO).log().endOffset()).isZero();
+        assertThat(fixture.find(ZERO).role()).isEqualTo(new Role.Follower(5, 0, 2));
+    }
+
+    @Test
+    void aTopicThatAllowsUncleanElectionsIsTruncated() throws IOException {
+        fixture.with("unclean.leader.election.enable", true).restart();
+        truncateTo(0);
+
+        assertThat(strays()).isEmpty();
+        assertThat(fixture.find(ZERO).log().endOffset()).isZero();
+    }
+
+    @Test
+    void recordsAboveTheHighWatermarkAreKeptOnlyWhileTheTopicIsUnconfirmed() throws Exception {
+        fixture.follow(ZERO, TOPIC_ID, 4, BROKER, BOTH, BOTH);
+        fixture.append(ZERO, Batches.of(2, 1), 1, 0);
+        unconfirm();
+        truncateTo(3);
+
+        assertSetAside("from offset 3 on");
+    }
+
+    @Test
+    void anAdoptedStrayServesItsRecordsUnderTheNewTopicId() throws IOException {
+        fixture.create(ZERO, OTHER_ID);
+        String stray = strays().get(0);
+        List<ErrorCode> errors = new ArrayList<>();
+
+        fixture.controllerLoop.execute(() -> fixture.replicas().adopt(ZERO, "disk", stray, OTHER_ID, errors::add));
+        fixture.scheduler.runReady();
+        fixture.restart();
+
+        assertThat(errors).containsExactly(ErrorCode.NONE);
+        assertThat(fixture.follow(ZERO, OTHER_ID, 5, BROKER, BOTH, BOTH)).isEqualTo(ErrorCode.NONE);
+        assertThat(fixture.find(ZERO).highWatermark()).isEqualTo(3);
+        assertThat(strays()).isEmpty();
+    }
+}
