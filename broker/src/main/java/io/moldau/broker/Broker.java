@@ -167,6 +167,7 @@ public final class Broker {
                 groups,
                 transactions,
                 relations,
+                new StrayGraph(id, ports, logs, partitions, metadata, configs.topics(), () -> stopping),
                 quorum,
                 control);
         RequestHandler dispatcher = new RequestDispatcher(

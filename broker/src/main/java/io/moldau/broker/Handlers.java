@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.cluster.DescribeElectionHandler;
 import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
@@ -99,6 +100,7 @@ record Handlers(
         Coordinators<GroupShard> groups,
         TransactionGraph transactions,
         RelationGraph relations,
+        StrayGraph strays,
         Optional<QuorumGraph> quorum,
         ControlPlane control) {
 
@@ -115,6 +117,7 @@ record Handlers(
                         ofSecurity(),
                         transactions.handlers(partitions, creation),
                         relations.handlers(),
+ strays.handlers(control.controller()),
                         controllerHandlers(),
                         quorum.stream().<ApiHandler<?>>map(QuorumGraph::handler).toList(),
                         control.handlers())
@@ -228,6 +231,7 @@ record Handlers(
                         new DeleteTopicsHandler(controller, ports.controllerLoop(), metadata, config.topicCreation()),
                         new CreatePartitionsHandler(controller, metadata),
                         new ElectLeadersHandler(controller, metadata),
+ new DescribeElectionHandler(controller),
                         new AlterPartitionReassignmentsHandler(controller),
                         new ListPartitionReassignmentsHandler(controller))
                 .<ApiHandler<?>>map(handler -> new ControllerForwarding<>(handler, control.forwarder()))

@@ -29,6 +29,9 @@ final class DirectoryRun {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryRun.class);
     private static final String LOCK_NAME = ".lock";
 
+    /** Kafka passes over such directories, so an embedded ZooKeeper keeps its data in one. */
+    private static final String METADATA_PREFIX = "__cluster_metadata-";
+
     /**
      * A Moldau-specific marker file that exists while the directory may be the mount point of a volume that is not
      * mounted. Mounting the volume hides the file.
@@ -114,7 +117,7 @@ final class DirectoryRun {
                 partitions.add(partition);
             } else if (name.endsWith("-stray")) {
                 LOG.warn("{} in {} is a log that was set aside: see moldau log strays", name, dir);
-            } else {
+            } else if (!name.startsWith(METADATA_PREFIX)) {
                 LOG.warn("Ignoring {} in {}: no partition in use has such a name", name, dir);
             }
         }
