@@ -331,7 +331,7 @@ public final class Broker {
         if (!config.usesZooKeeper()) {
             quorum.orElseThrow().skipWithoutMajority(handedOver);
         }
-        return handedOver
+        return CompletableFuture.allOf(handedOver, logs.witness().countStop())
                 .thenCompose(released -> CompletableFuture.allOf(
                         server.close(LAST_RESPONSES_MS), StartupSteps.ifPresent(quorum, QuorumGraph::close)))
                 .thenComposeAsync(closed -> closeLogs(), ports.controllerLoop());

@@ -97,7 +97,8 @@ final class ControlPlane {
                 Map.of(
                         InternalTopics.OFFSETS, config.topicCreation().offsets().maxReplicationFactor(),
                         InternalTopics.TRANSACTIONS,
-                                config.topicCreation().transactions().maxReplicationFactor()), ports.alarms()));
+                                config.topicCreation().transactions().maxReplicationFactor()),
+                ports.alarms()));
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);

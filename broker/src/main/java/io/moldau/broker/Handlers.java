@@ -1,7 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.cluster.DescribeElectionHandler;
-import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
@@ -18,6 +16,7 @@ import io.moldau.broker.api.cluster.DeleteTopicsHandler;
 import io.moldau.broker.api.cluster.DescribeBrokerHandler;
 import io.moldau.broker.api.cluster.DescribeClusterHandler;
 import io.moldau.broker.api.cluster.DescribeConfigsHandler;
+import io.moldau.broker.api.cluster.DescribeElectionHandler;
 import io.moldau.broker.api.cluster.DescribeQuorumHandler;
 import io.moldau.broker.api.cluster.ElectLeadersHandler;
 import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
@@ -70,6 +69,7 @@ import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.group.GroupShard;
 import io.moldau.broker.log.store.LogStore;
+import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.quota.ReplicationQuotas;
@@ -117,7 +117,7 @@ record Handlers(
                         ofSecurity(),
                         transactions.handlers(partitions, creation),
                         relations.handlers(),
- strays.handlers(control.controller()),
+                        strays.handlers(control.controller()),
                         controllerHandlers(),
                         quorum.stream().<ApiHandler<?>>map(QuorumGraph::handler).toList(),
                         control.handlers())
@@ -231,7 +231,7 @@ record Handlers(
                         new DeleteTopicsHandler(controller, ports.controllerLoop(), metadata, config.topicCreation()),
                         new CreatePartitionsHandler(controller, metadata),
                         new ElectLeadersHandler(controller, metadata),
- new DescribeElectionHandler(controller),
+                        new DescribeElectionHandler(controller),
                         new AlterPartitionReassignmentsHandler(controller),
                         new ListPartitionReassignmentsHandler(controller))
                 .<ApiHandler<?>>map(handler -> new ControllerForwarding<>(handler, control.forwarder()))

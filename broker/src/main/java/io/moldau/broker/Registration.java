@@ -45,7 +45,12 @@ final class Registration {
             BrokerNode node, int sessionTimeoutMs, ControlPlane control, Runnable onLostWritesHandled) {
         lostWrites = node.lostWrites();
         BrokerRegistrar registrar = new BrokerRegistrar(
-                ports.store(), ports.controllerLoop(), brokerId, node.withHolds(ports.holds()), (long) sessionTimeoutMs + GRACE_MS, ports.alarms());
+                ports.store(),
+                ports.controllerLoop(),
+                brokerId,
+                node.withHolds(ports.holds()),
+                (long) sessionTimeoutMs + GRACE_MS,
+                ports.alarms());
         metadata.listen(image -> {
             if (image.isLive(brokerId)) {
                 live.complete(null);

@@ -59,6 +59,9 @@ final class Witness {
     /** The version of the node after this broker's last write; empty if it has to be read. */
     private Optional<Integer> version = Optional.empty();
 
+    /** Runs when every change is counted. */
+    private Runnable onWritten = () -> {};
+
     private boolean counting;
     private boolean writing;
     private boolean changed;
@@ -181,6 +184,25 @@ final class Witness {
         count();
     }
 
+    /**
+     * Counts a clean stop, so that no backup from before it makes this broker a member of an ISR that it has left.
+     *
+     * @return completes when the count is written, or after a second without the store
+     */
+    CompletableFuture<Void> countStop() {
+        CompletableFuture<Void> counted = new CompletableFuture<>();
+        loop.run(() -> {
+            if (counting) {
+                onWritten = () -> counted.complete(null);
+                loop.schedule(RETRY_MS, onWritten);
+                count();
+            } else {
+                counted.complete(null);
+            }
+        });
+        return counted;
+    }
+
     void stop() {
         counting = false;
     }
@@ -229,6 +251,8 @@ final class Witness {
                 writing = false;
                 if (changed) {
                     count();
+                } else {
+                    onWritten.run();
                 }
             });
         });

@@ -96,14 +96,15 @@ class ProofStoriesTest {
         return broker == null
                 ? null
                 : world.timeline()
-                        .observe(() -> Optional.ofNullable(broker.partitions().shardOf(ORDERS).find(ORDERS)))
+                        .observe(() -> Optional.ofNullable(
+                                broker.partitions().shardOf(ORDERS).find(ORDERS)))
                         .orElse(null);
     }
 
     private void assertServesUpTo(long end) {
-        Partition leader = replica(world.store().leader(ORDERS));
-        assertThat(leader).as("the leader").isNotNull();
-        assertThat(List.of(leader.log().logStartOffset(), leader.highWatermark())).containsExactly(0L, end);
+        Partition leader = Objects.requireNonNull(replica(world.store().leader(ORDERS)), "the leader");
+        assertThat(List.of(leader.log().logStartOffset(), leader.highWatermark()))
+                .containsExactly(0L, end);
         world.records().requireOnDisk();
     }
 
@@ -210,6 +211,23 @@ class ProofStoriesTest {
 
         assertThat(strays(2)).hasSize(1);
         world.records().requireOnDisk();
+    }
+
+    @Test
+    void theBrokerThatStoppedFirstDoesNotLeadByTheIsrOfABackup() {
+        startWith(3, 3, Map.of());
+        write();
+        var backup = world.storeMistakes().backUp();
+        stop(world.broker(3));
+        long end = write();
+        killAll();
+
+        world.storeMistakes().restore(backup);
+        world.broker(3).start();
+        world.runFor(20_000);
+        startAll();
+
+        assertServesUpTo(end);
     }
 
     @Test

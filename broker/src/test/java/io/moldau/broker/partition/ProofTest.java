@@ -35,14 +35,17 @@ class ProofTest {
     }
 
     private List<String> strays() throws IOException {
-        return fixture.disk.list("").stream().filter(name -> name.endsWith("-stray")).toList();
+        return fixture.disk.list("").stream()
+                .filter(name -> name.endsWith("-stray"))
+                .toList();
     }
 
     private void assertSetAside(String reason) throws IOException, MalformedFileException {
         assertThat(strays()).hasSize(1);
         String stray = strays().get(0);
         assertThat(fixture.disk.size(stray + "/00000000000000000000.log")).isPositive();
-        assertThat(Objects.requireNonNull(StrayNote.read(fixture.disk, stray)).reason()).contains(reason);
+        assertThat(Objects.requireNonNull(StrayNote.read(fixture.disk, stray)).reason())
+                .contains(reason);
     }
 
     private void assertDeleted() throws IOException {
@@ -56,7 +59,8 @@ class ProofTest {
 
     private void truncateTo(long offset) {
         fixture.follow(ZERO, TOPIC_ID, 5, 2, List.of(2), BOTH);
-        FollowerLog log = fixture.fetchers.orders.get(ZERO).replica();
+        FollowerLog log =
+                Objects.requireNonNull(fixture.fetchers.orders.get(ZERO)).replica();
         fixture.loopOf(ZERO).execute(() -> log.truncateTo(offset));
         fixture.scheduler.runReady();
     }

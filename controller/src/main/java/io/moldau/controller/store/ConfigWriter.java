@@ -1,11 +1,11 @@
 package io.moldau.controller.store;
 
-import java.util.function.Function;
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Changes the settings of one entity and notifies every broker, in one transaction. Any broker may do so. */
@@ -34,7 +34,7 @@ public final class ConfigWriter {
         change(entity, Map.of(), change, done);
     }
 
-    /** @param ifMissing stands for the stored settings if the entity has no node */
+    /** Replaces an entity's settings; {@code ifMissing} stands for the stored ones if it has no node. */
     public void change(
             ConfigEntity entity,
             Map<String, String> ifMissing,

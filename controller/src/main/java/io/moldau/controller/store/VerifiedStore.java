@@ -73,7 +73,8 @@ public final class VerifiedStore implements MetadataStore {
     private void watchClusterId() {
         if (watchedIn != store.sessionId()) {
             watchedIn = store.sessionId();
-            store.read(StorePaths.CLUSTER_ID, this::onClusterIdChanged, read -> watchedIn = read.isDone() ? watchedIn : 0);
+            store.read(
+                    StorePaths.CLUSTER_ID, this::onClusterIdChanged, read -> watchedIn = read.isDone() ? watchedIn : 0);
         }
     }
 

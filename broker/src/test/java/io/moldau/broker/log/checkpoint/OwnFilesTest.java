@@ -26,7 +26,8 @@ class OwnFilesTest {
                 time.ms=1798230000000
                 topic=orders
                 """;
-        var note = new StrayNote(new TopicPartition("orders", 3), 1798230000000L, 7, true, "the cluster has no such partition: größer");
+        var note = new StrayNote(
+                new TopicPartition("orders", 3), 1798230000000L, 7, true, "the cluster has no such partition: größer");
         disk.createDirectory("stray");
         note.write(disk, "stray");
 
@@ -56,7 +57,8 @@ class OwnFilesTest {
         var file = new DirectoriesFile("/data/a", List.of("/data/b c"));
         file.write(disk);
 
-        assertThat(WholeFile.readText(disk, DirectoriesFile.NAME)).isEqualTo("version=1\nother.0=/data/b c\nself=/data/a\n");
+        assertThat(WholeFile.readText(disk, DirectoriesFile.NAME))
+                .isEqualTo("version=1\nother.0=/data/b c\nself=/data/a\n");
         assertThat(DirectoriesFile.read(disk)).isEqualTo(file);
     }
 
