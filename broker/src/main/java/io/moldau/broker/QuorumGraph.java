@@ -166,7 +166,7 @@ final class QuorumGraph {
 
     /** Lets the broker's server look like that of a dead broker while it {@link #isCutOff}. */
     RequestHandler guard(RequestHandler dispatcher) {
-        return new QuorumOnly(dispatcher, this::isCutOff, "the cluster may go on without this broker");
+        return QuorumOnly.whileCutOff(dispatcher, this::isCutOff);
     }
 
     /** Ends the requests that are parked when the broker is cut off: their clients would wait for their timeouts. */

@@ -5,6 +5,7 @@ import io.moldau.broker.network.RequestHandler;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Serves the quorum alone for a time, and disconnects all other clients, which then try again or ask another broker.
@@ -18,23 +19,34 @@ public final class QuorumOnly implements RequestHandler {
     /** Of the connections between the members of a quorum. */
     public static final String CLIENT_ID = "moldau-quorum";
 
+    /** Of {@code moldau cluster health} and {@code doctor}, when they ask one broker about itself. */
+    private static final String PROBE_ID = "moldau-probe";
+
     private final RequestHandler dispatcher;
 
-    private final BooleanSupplier applies;
+    private final Predicate<RequestHeader> turnsAway;
     private final String reason;
 
     /** For a broker that starts. */
     public QuorumOnly(RequestHandler dispatcher) {
-        this(dispatcher, () -> true, "the broker is starting");
+        this(dispatcher, header -> true, "the broker is starting");
     }
 
     /**
-     * @param applies whether that time is now; called on the loops of the connections
-     * @param reason for the log
+     * For a broker that has started. It still tells the operator's probes of its alarms.
+     *
+     * @param isCutOff called on the loops of the connections
      */
-    public QuorumOnly(RequestHandler dispatcher, BooleanSupplier applies, String reason) {
+    public static QuorumOnly whileCutOff(RequestHandler dispatcher, BooleanSupplier isCutOff) {
+        return new QuorumOnly(
+                dispatcher,
+                header -> isCutOff.getAsBoolean() && !PROBE_ID.equals(header.clientId()),
+                "the cluster may go on without this broker");
+    }
+
+    private QuorumOnly(RequestHandler dispatcher, Predicate<RequestHeader> turnsAway, String reason) {
         this.dispatcher = dispatcher;
-        this.applies = applies;
+        this.turnsAway = turnsAway;
         this.reason = reason;
     }
 
@@ -49,7 +61,7 @@ public final class QuorumOnly implements RequestHandler {
 
     @Override
     public boolean canAuthenticate(RequestHeader header) {
-        return !applies.getAsBoolean() || CLIENT_ID.equals(header.clientId());
+        return !turnsAway.test(header) || CLIENT_ID.equals(header.clientId());
     }
 
     @Override

@@ -63,17 +63,31 @@ public final class QuorumLog implements RaftStorage {
     }
 
     /**
-     * The directory that has the file, wherever it is in {@code log.dirs}; else the first. Blocks.
+     * The directory that has the file, wherever it is in {@code log.dirs}; else the first. A start without that
+     * directory leaves a second file, of an observer, which does not count beside that of a voter. Blocks.
      *
-     * @throws IOException if several have one: an obsolete file lacks votes and entries that were acknowledged
+     * @throws IOException if several have a voter's: an obsolete file lacks votes and entries that were acknowledged
      */
     public static Disk locate(List<Disk> disks) throws IOException {
         List<Disk> found = disks.stream().filter(QuorumLog::isIn).toList();
-        if (found.size() > 1) {
-            throw new IOException("each of " + found.stream().map(Disk::name).toList() + " has a " + NAME
-                    + ": keep only the one that this broker wrote last");
+        if (found.size() <= 1) {
+            return (found.isEmpty() ? disks : found).get(0);
         }
-        return (found.isEmpty() ? disks : found).get(0);
+        List<Disk> voted = found.stream().filter(QuorumLog::mayHaveVoted).toList();
+        if (voted.size() > 1) {
+            throw new IOException("each of " + voted.stream().map(Disk::name).toList() + " has the " + NAME
+                    + " of a voter: keep the one that this broker wrote last, and move the others out of the log"
+                    + " directories");
+        }
+        return (voted.isEmpty() ? found : voted).get(0);
+    }
+
+    private static boolean mayHaveVoted(Disk disk) {
+        try {
+            return new QuorumLog(disk).read().vote().term() > 0;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private static boolean isIn(Disk disk) {

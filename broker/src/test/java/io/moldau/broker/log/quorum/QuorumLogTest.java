@@ -66,6 +66,15 @@ class QuorumLogTest {
     }
 
     @Test
+    void theFileOfAStartWithoutTheVotersDirectoryDoesNotCount() throws IOException {
+        MemoryDisk other = new MemoryDisk("other");
+        write(disk, WRITES);
+        write(other, List.of(List.of(new Identity(bytes("observer")))));
+
+        assertThat(QuorumLog.locate(List.of(other, disk))).isSameAs(disk);
+    }
+
+    @Test
     void aPowerLossAtAnyStepKeepsCompletedWritesAndAllOrNothingOfTheNext() throws IOException {
         int completed = 0;
         for (int steps = 0; completed < WRITES.size(); steps++) {
