@@ -144,7 +144,8 @@ class RewrittenTopicTest extends ControllerScene {
     void theMetadataOfABrokerWithoutAReplicaKnowsTheId() {
         stopAll();
         rewrite(WITHOUT_ID);
-        Node next = new Node(1);
+        // Broker 1 has the seed that made the id, and would invent the same.
+        Node next = new Node(4);
         next.brokers.lastKnownTopicId = id;
         next.start();
         assertThat(tree.text(PATH)).isEqualTo(original);
