@@ -1,5 +1,6 @@
 package io.moldau.cli.log;
 
+import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
@@ -85,6 +86,13 @@ record Inventory(
                         && log.broker() == broker
                         && log.partition().equals(partition))
                 .findFirst();
+    }
+
+    /** The log that lies in the place of a partition on a broker, whether or not a replica uses it. */
+    Optional<StoredLog> inPlace(TopicPartition partition, int broker) {
+        return replica(partition, broker).or(() -> strays().stream()
+                .filter(log -> log.broker() == broker && log.directory().equals(PartitionDirectory.nameOf(partition)))
+                .findFirst());
     }
 
     /** The other strays of the same partition and topic id. */

@@ -70,6 +70,12 @@ public final class LogDiscard extends AdminCommand {
             lines.add("  The leader of %s has %s%s."
                     .formatted(id, LogText.content(served.get()), sameTopic ? "" : ", under another topic id"));
         }
+        boolean blocksReplica = partition.isPresent()
+                && partition.get().replicas().contains(stray.broker())
+                && inventory.inPlace(id, stray.broker()).equals(Optional.of(stray));
+        if (blocksReplica) {
+            lines.add("  Restart broker " + stray.broker() + " afterwards: its replica then begins with an empty log.");
+        }
         List<StoredLog> copies = inventory.copiesOf(stray).stream()
                 .filter(copy -> !discarded.contains(copy))
                 .toList();
