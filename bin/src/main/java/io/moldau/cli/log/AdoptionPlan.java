@@ -195,7 +195,8 @@ final class AdoptionPlan {
                         lines.add("  Note that " + LogText.place(copy) + " ends later: " + LogText.content(copy)));
         boolean replacesRecords = false;
         for (int broker : replicas(target)) {
-            StoredLog current = inventory.inPlace(target, broker)
+            StoredLog current = inventory
+                    .inPlace(target, broker)
                     .filter(each -> !each.equals(log))
                     .orElse(null);
             if (current != null) {

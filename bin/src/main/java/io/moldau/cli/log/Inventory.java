@@ -1,6 +1,5 @@
 package io.moldau.cli.log;
 
-import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
@@ -8,6 +7,7 @@ import io.moldau.admin.StoredLog;
 import io.moldau.admin.StrayAdmin.BrokerLogs;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.cli.ClusterOptions;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -90,9 +90,11 @@ record Inventory(
 
     /** The log that lies in the place of a partition on a broker, whether or not a replica uses it. */
     Optional<StoredLog> inPlace(TopicPartition partition, int broker) {
-        return replica(partition, broker).or(() -> strays().stream()
-                .filter(log -> log.broker() == broker && log.directory().equals(PartitionDirectory.nameOf(partition)))
-                .findFirst());
+        return replica(partition, broker)
+                .or(() -> strays().stream()
+                        .filter(log ->
+                                log.broker() == broker && log.directory().equals(PartitionDirectory.nameOf(partition)))
+                        .findFirst());
     }
 
     /** The other strays of the same partition and topic id. */
