@@ -81,7 +81,9 @@ public interface Admin extends AutoCloseable {
     AuditAdmin audits();
 
     /** The logs that no replica uses; usable until this client is closed. */
-    StrayAdmin strays();
+    default StrayAdmin strays() {
+        throw new UnsupportedOperationException("this client does not know strays");
+    }
 
     /** Connections to single brokers; usable until this client is closed. */
     ProbeAdmin probes();
