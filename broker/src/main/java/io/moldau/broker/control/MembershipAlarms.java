@@ -81,8 +81,6 @@ public final class MembershipAlarms {
             looksWithoutStore = 0;
             alarms.clear(NO_STORE);
             readController();
-        } else if (alarms.raised().stream().anyMatch(alarm -> alarm.level() == Level.RESTART)) {
-            alarms.clear(NO_STORE); // its remedy would contradict that one
         } else if (++looksWithoutStore >= patienceInLooks) {
             readsWithoutController = 0;
             alarms.clear(NO_CONTROLLER);
@@ -90,8 +88,8 @@ public final class MembershipAlarms {
                     NO_STORE,
                     Level.UNREADY,
                     "the metadata store does not answer, so no leader, ISR, topic or setting changes here",
-                    "Start ZooKeeper or a majority of the quorum's voters, or mend the network to them. Leave the"
-                            + " brokers running: none can start without the store.");
+                    "Unless another alarm names the cause, start ZooKeeper or a majority of the quorum's voters, or"
+                            + " mend the network to them, and leave the brokers running: none can start without the store.");
         }
     }
 
@@ -131,8 +129,8 @@ public final class MembershipAlarms {
                     NO_CONTROLLER,
                     Level.UNREADY,
                     "no controller is elected, so no partition gets a new leader or another ISR",
-                    "Look in the controller.log of a broker for the reason; with ZooKeeper, moldau doctor --zookeeper"
-                            + " examines the nodes of the election.");
+                    "Unless another alarm names the cause, look in the controller.log of a broker; with ZooKeeper,"
+                            + " moldau doctor --zookeeper examines the nodes of the election.");
         }
     }
 }
