@@ -35,10 +35,6 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
         this.former = former;
     }
 
-    public DescribeBrokerHandler(int brokerId, Clock clock) {
-        this(brokerId, clock, new Alarms(), new FormerBrokers());
-    }
-
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_BROKER;
