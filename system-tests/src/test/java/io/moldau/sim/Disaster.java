@@ -43,6 +43,9 @@ interface Disaster {
 
     static Disaster draw(RandomGenerator chance, boolean onQuorum) {
         int broker = 1 + chance.nextInt(Simulation.BROKERS);
+        if (onQuorum && chance.nextInt(3) == 0) {
+            return new QuorumRestored();
+        }
         return switch (chance.nextInt(onQuorum ? 7 : 14)) {
             case 0, 1 -> new BrokerGone(broker);
             case 2, 3, 4, 5, 6 -> new WithFiles(DiskMistake.draw(chance));
@@ -117,6 +120,28 @@ interface Disaster {
         @Override
         public String toString() {
             return "StoreRestored[]";
+        }
+    }
+
+    /** The log of the quorum is restored on every voter, from backups of one moment. */
+    final class QuorumRestored implements Disaster {
+        private Runnable restore = () -> {};
+
+        @Override
+        public void prepare(World world) {
+            restore = world.quorum().backUp(world.brokers());
+        }
+
+        @Override
+        public void strike(World world) {
+            world.invariants().suspend();
+            restore.run();
+            world.store().thaw();
+        }
+
+        @Override
+        public String toString() {
+            return "QuorumRestored[]";
         }
     }
 

@@ -50,6 +50,10 @@ final class DisasterSimulation implements Run {
     private final World world;
     private final Map<String, String> settings = new TreeMap<>(SETTINGS);
     private final Map<String, String> topic = new TreeMap<>();
+
+    /** What the replicas have right after the disaster; empty where the brokers cannot know which one should lead. */
+    private final Map<TopicPartition, Survivors> survivors = new TreeMap<>();
+
     private int replicas;
     private Schedule schedule;
     private Halt halt;
@@ -229,7 +233,6 @@ final class DisasterSimulation implements Run {
         long creation = world.store().creationOf(TOPIC);
         disasters.forEach(disaster -> disaster.strike(world));
         boolean isKnowable = disasters.size() == 1 && disasters.get(0).leavesEvidence(halt);
-        Map<TopicPartition, Survivors> survivors = new TreeMap<>();
         if (isKnowable
                 && creation == world.store().creationOf(TOPIC)
                 && !world.store().isDeleting(TOPIC)) {
@@ -241,12 +244,18 @@ final class DisasterSimulation implements Run {
         disasters.forEach(disaster -> disaster.correct(world));
         recover();
         world.runFor(AFTERMATH_MS);
+        for (TopicPartition partition : survivors.keySet()) {
+            await(() -> liveReplicas(partition).isEmpty() || world.store().leader(partition) >= 0, partition + " has a leader");
+        }
+        requireRecords();
+    }
+
+    private void requireRecords() {
         world.records().requireOnDisk();
         survivors.forEach((partition, records) -> {
-            if (!liveReplicas(partition).isEmpty()) {
-                await(() -> world.store().leader(partition) >= 0, partition + " has a leader");
-                records.requireServed(
-                        partition, world.broker(world.store().leader(partition)).disks());
+            int leader = world.store().leader(partition);
+            if (leader >= 0) {
+                records.requireServed(partition, world.broker(leader).disks());
             }
         });
     }
@@ -358,7 +367,7 @@ final class DisasterSimulation implements Run {
     /** A lost record explains more than the wait that it prolongs. */
     private void await(BooleanSupplier condition, Object what) {
         if (!holdsWithin(LIMIT_MS, condition)) {
-            world.records().requireOnDisk();
+            requireRecords();
             throw new AssertionError("not within " + LIMIT_MS + " ms: " + what + "; the ISRs are "
                     + world.store().inSync());
         }

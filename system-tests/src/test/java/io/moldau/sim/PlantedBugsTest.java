@@ -2,6 +2,13 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.sim.plant.ForgetsDirectories;
+import io.moldau.sim.plant.DeletesWithoutProof;
+import io.moldau.sim.plant.TrustsAnEmptyStore;
+import io.moldau.sim.plant.MisstatesLogEnds;
+import io.moldau.sim.DiskMistake.Target;
+import io.moldau.sim.DiskMistake.Kind;
+import io.moldau.sim.Disaster.Halt;
 import io.moldau.sim.Variant.Activity;
 import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.plant.AcknowledgesEarly;
@@ -119,6 +126,48 @@ class PlantedBugsTest {
         assertFoundInTransactions(() -> new RepeatsMarkers(true), 20);
     }
 
+    @Test
+    void trustingAnEmptyStore() {
+        assertFoundInDisaster(TrustsAnEmptyStore::new, Halt.NONE, () -> new Disaster.Undone(new Mistake.WrongStore(false)));
+    }
+
+    @Test
+    void deletingTheLogOfAnotherTopic() {
+        assertFoundInDisaster(DeletesWithoutProof::ofAnotherTopic, Halt.KILL, Disaster.StoreLost::new);
+    }
+
+    @Test
+    void deletingALogThatARestoredStoreGivesToOthers() {
+        assertFoundInDisaster(DeletesWithoutProof::ofOtherBrokers, Halt.SHUTDOWN, Disaster.StoreRestored::new);
+    }
+
+    @Test
+    void electingTheFirstReplica() {
+        assertFoundInDisaster(MisstatesLogEnds::withoutLengths, Halt.POWER_CUT, () -> new Disaster.BrokerGone(1));
+    }
+
+    @Test
+    void comparingTheLogsOfDifferentTopics() {
+        assertFound(100, MisstatesLogEnds::withoutTopicIds, seed -> disaster(seed, Halt.POWER_CUT, withFiles(Kind.RESTORED, Target.PARTITION)).afterRecreation());
+    }
+
+    @Test
+    void forgettingADirectory() {
+        assertFoundInDisaster(ForgetsDirectories::new, Halt.SHUTDOWN, () -> withFiles(Kind.FORGOTTEN, Target.LOG_DIRECTORY));
+    }
+
+    private static Disaster withFiles(Kind kind, Target target) {
+        return new Disaster.WithFiles(new DiskMistake(1, kind, target, 0));
+    }
+
+    private static DisasterSimulation disaster(long seed, Halt halt, Disaster disaster) {
+        return new DisasterSimulation(seed, false, Integer.MAX_VALUE).focused(halt, disaster);
+    }
+
+    private static void assertFoundInDisaster(Supplier<Plant> plants, Halt halt, Supplier<Disaster> disasters) {
+        assertFound(100, plants, seed -> disaster(seed, halt, disasters.get()));
+    }
+
     /** With the seeds that have transactions. */
     private static void assertFoundInTransactions(Supplier<Plant> plants, int limit) {
         List<Activity> activities = List.of(Activity.values());
@@ -134,11 +183,14 @@ class PlantedBugsTest {
         assertFound(limit, plants, seed -> new Simulation(seed, schedules.apply(seed)));
     }
 
-    private static void assertFound(int limit, Supplier<Plant> plants, LongFunction<Simulation> simulations) {
+    private static void assertFound(int limit, Supplier<Plant> plants, LongFunction<Run> simulations) {
         for (int seeds = 1; seeds <= limit; seeds++) {
             Plant plant = plants.get();
-            BrokenRuleError found = broken(simulations.apply(FROM + seeds - 1).with(plant));
+            Run run = simulations.apply(FROM + seeds - 1);
+            plant.sow(run.world());
+            BrokenRuleError found = broken(run);
             if (found != null) {
+                assertThat(broken(simulations.apply(FROM + seeds - 1))).as("the same run without the bug").isNull();
                 System.out.printf(
                         "PlantedBugsTest: %s: found after %d seeds: %s%n",
                         plant.getClass().getSimpleName(), seeds, found.getMessage());
@@ -152,7 +204,7 @@ class PlantedBugsTest {
      * The rule that a run breaks, or null. A run that only fails to recover does not count: that does not show which
      * bug it has.
      */
-    private static @Nullable BrokenRuleError broken(Simulation simulation) {
+    private static @Nullable BrokenRuleError broken(Run simulation) {
         try {
             simulation.run();
             return null;

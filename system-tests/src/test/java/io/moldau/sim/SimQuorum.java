@@ -1,5 +1,9 @@
 package io.moldau.sim;
 
+import io.moldau.broker.log.quorum.QuorumLog;
+import java.util.List;
+import io.moldau.sim.disk.SimDisk;
+import java.util.ArrayList;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.raft.CommittedTree;
 import io.moldau.controller.store.raft.Consensus;
@@ -32,6 +36,19 @@ final class SimQuorum {
     /** Whether the brokers have formed a quorum, in the place of ZooKeeper. */
     boolean exists() {
         return voters > 0;
+    }
+
+    /** Copies the logs of all voters, and returns the action that puts them back while no broker runs. */
+    Runnable backUp(List<SimNode> nodes) {
+        Runnable tree = committed.backUp();
+        List<SimDisk.Copy> logs = new ArrayList<>();
+        List<SimDisk> disks = nodes.stream().map(SimNode::disk).filter(disk -> disk.exists(QuorumLog.NAME)).toList();
+        disks.forEach(disk -> logs.add(disk.copy(QuorumLog.NAME)));
+        return () -> {
+            tree.run();
+            nodes.forEach(node -> node.disk().remove(QuorumLog.NAME));
+            IntStream.range(0, disks.size()).forEach(number -> disks.get(number).restore(logs.get(number)));
+        };
     }
 
     Consensus newEngine(Consensus.Setup setup) {

@@ -113,12 +113,6 @@ final class Simulation implements Run {
         return this;
     }
 
-    /** Plants a bug in the run. */
-    Simulation with(Plant plant) {
-        plant.sow(world);
-        return this;
-    }
-
     /** Adds a setting of every broker. */
     Simulation with(String key, String value) {
         settings.put(key, value);

@@ -61,6 +61,22 @@ public final class CommittedTree {
                 setup.listener());
     }
 
+    /** Copies the present state, and returns the action that goes back to it. */
+    public Runnable backUp() {
+        MemoryTree.Backup nodes = tree.backUp();
+        Map<Long, Command.Open> opened = new HashMap<>(sessions);
+        Map<Long, Long> numbers = new HashMap<>(sequences);
+        long index = lastIndex;
+        return () -> {
+            tree.restore(nodes);
+            sessions.clear();
+            sessions.putAll(opened);
+            sequences.clear();
+            sequences.putAll(numbers);
+            lastIndex = index;
+        };
+    }
+
     private void replay(Command command) {
         if (command instanceof Command.Open open && !sessions.containsValue(open)) {
             sessions.put(lastIndex, open);
