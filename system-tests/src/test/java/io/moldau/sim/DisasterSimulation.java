@@ -1,5 +1,7 @@
 package io.moldau.sim;
 
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import java.nio.charset.StandardCharsets;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Disaster.Halt;
 import io.moldau.sim.Schedule.Entry;
@@ -167,6 +169,7 @@ final class DisasterSimulation implements Run {
                     writer.finish();
                 }
                 world.runFor(chance.nextInt(GAP_MS));
+                writer.slowly();
                 survive();
             }
             world.reviewEnd();
@@ -316,14 +319,37 @@ final class DisasterSimulation implements Run {
             createTopic();
             await(world.operator()::isDone, world.operator());
         }
+        world.runFor(GAP_MS);
+        world.brokers().forEach(this::discardLogsOfOtherTopics);
         partitions().filter(partition -> !liveReplicas(partition).isEmpty()).forEach(this::recover);
-        SimWriter writer = writer();
+        SimWriter writer = writer().slowly();
         int minIsr = Integer.parseInt(topic.get("min.insync.replicas"));
         if (partitions().allMatch(partition -> liveReplicas(partition).size() >= minIsr)) {
             await(
                     () -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0),
                     "each partition accepts writes");
         }
+    }
+
+    /** Where a broker asks for a decision, the operator sets the other topic's log aside. */
+    private void discardLogsOfOtherTopics(SimNode node) {
+        if (node.isRunning() && node.alarms().isRaised("log-of-other-topic")) {
+            node.kill();
+            String id = String.valueOf(world.store().topicId(TOPIC));
+            for (SimDisk disk : node.disks()) {
+                partitions().map(TopicPartition::toString).filter(log -> isOfOtherTopic(disk, log, id)).forEach(log -> {
+                    disk.restore(disk.copy(log).at(log + "." + "0".repeat(32) + "-stray"));
+                    disk.remove(log);
+                });
+            }
+            node.start();
+            await(() -> node.broker() != null, new Refusal(node));
+        }
+    }
+
+    private static boolean isOfOtherTopic(SimDisk disk, String log, String id) {
+        String file = log + "/" + PartitionMetadataFile.NAME;
+        return disk.exists(file) && !new String(disk.bytes(file), StandardCharsets.UTF_8).contains(id);
     }
 
     private record Refusal(SimNode node) {
@@ -339,7 +365,6 @@ final class DisasterSimulation implements Run {
                 () -> liveReplicas(partition).contains(world.store().leader(partition));
         BooleanSupplier isInSync =
                 () -> isLed.getAsBoolean() && world.store().inSync(partition).containsAll(liveReplicas(partition));
-        world.runFor(GAP_MS);
         if (!holdsWithin(PATIENCE_MS, isLed)) {
             world.invariants().suspend(partition);
             world.operator().electUncleanly(partition);

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.sim.disk.SimDisk;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -113,6 +114,9 @@ final class DiskMistake {
                 world.diskMistakes().remove(broker, at.disk(), "");
             }
             world.diskMistakes().remember(broker);
+            if (world.broker(broker).disks().stream().filter(disk -> disk.exists(QuorumLog.NAME)).count() > 1) {
+                world.diskMistakes().remove(broker, at.disk(), QuorumLog.NAME); // the older one, as the broker asks
+            }
             world.broker(broker).ensureRunning();
         }
     }

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
@@ -85,6 +86,7 @@ public final class SimNode {
     private final List<SimDisk> disks;
     private final List<String> refusals = new ArrayList<>();
     private List<SimDisk> listed;
+    private Alarms alarms = new Alarms();
     private int boots = 1;
     private boolean held;
     private boolean retired;
@@ -138,6 +140,11 @@ public final class SimNode {
                 some.stream()
                         .map(disk -> disk.name().substring(host.length() + 1))
                         .collect(Collectors.joining(",")));
+    }
+
+    /** The alarms of the latest process. */
+    public Alarms alarms() {
+        return alarms;
     }
 
     /** Why processes of this machine have refused to start or ended themselves, oldest first. */
@@ -226,6 +233,7 @@ public final class SimNode {
         Timeline timeline = world.timeline();
         SimProcess started = new SimProcess(host(), timeline, clock);
         process = started;
+        alarms = new Alarms();
         SimLoop controllerLoop = started.loop("home");
         List<SimLoop> loops = IntStream.rangeClosed(0, timeline.chance().nextInt(MAX_LOOPS))
                 .mapToObj(number -> started.loop("loop" + number))
@@ -256,7 +264,8 @@ public final class SimNode {
                 -1,
                 HEAP_BYTES,
                 reason -> exit(started, reason),
-                NO_LOGGERS);
+                NO_LOGGERS,
+                alarms);
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {
                 note("serves");

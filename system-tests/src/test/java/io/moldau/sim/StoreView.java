@@ -1,5 +1,7 @@
 package io.moldau.sim;
 
+import io.moldau.protocol.wire.Uuid;
+import org.jspecify.annotations.Nullable;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
@@ -91,6 +93,11 @@ final class StoreView {
 
     boolean hasTopic(String topic) {
         return tree.czxid(StorePaths.topic(topic)) >= 0;
+    }
+
+    @Nullable
+    Uuid topicId(String topic) {
+        return tree.read(StorePaths.topic(topic), null).map(node -> TopicNode.decode(topic, node.data()).id()).orElse(null);
     }
 
     boolean isRegistered(int broker) {

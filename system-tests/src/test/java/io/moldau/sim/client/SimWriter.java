@@ -73,6 +73,7 @@ public final class SimWriter {
     private final long[] acknowledgedOf;
     private final long[] endOf;
     private int largestBytes = USUAL_BYTES;
+    private int maxPauseMs = MAX_PAUSE_MS;
     private long ageMs;
     private boolean checked = true;
     private int inFlight;
@@ -132,6 +133,12 @@ public final class SimWriter {
         return this;
     }
 
+    /** Writes a tenth as much from now on, which makes a long run cheaper. */
+    public SimWriter slowly() {
+        maxPauseMs = 10 * MAX_PAUSE_MS;
+        return this;
+    }
+
     /** Leaves the writes out of the history: the topic may be deleted. */
     public SimWriter unchecked() {
         checked = false;
@@ -167,7 +174,7 @@ public final class SimWriter {
     }
 
     private void scheduleNext() {
-        Loop.Timer unused = user.schedule(1 + chance.nextInt(MAX_PAUSE_MS), this::burst);
+        Loop.Timer unused = user.schedule(1 + chance.nextInt(maxPauseMs), this::burst);
     }
 
     private void burst() {

@@ -193,6 +193,11 @@ public final class SimDisk implements Disk {
         public String path() {
             return path;
         }
+
+        /** The same content for another path. */
+        public Copy at(String other) {
+            return new Copy(other, node);
+        }
     }
 
     /** Limits the free space to {@code bytes}. */
