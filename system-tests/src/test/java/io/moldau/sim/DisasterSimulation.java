@@ -320,6 +320,9 @@ final class DisasterSimulation implements Run {
             await(world.operator()::isDone, world.operator());
         }
         world.runFor(GAP_MS);
+        if (halt == Halt.POWER_CUT) {
+            requireRecords(); // the controller has compared the logs, and needs no help to choose
+        }
         world.brokers().forEach(this::discardLogsOfOtherTopics);
         partitions().filter(partition -> !liveReplicas(partition).isEmpty()).forEach(this::recover);
         SimWriter writer = writer().slowly();

@@ -107,7 +107,7 @@ final class DiskMistake {
     void correct(World world) {
         Place at = place;
         boolean ofAnotherBroker = kind == Kind.CLONED && target == Target.LOG_DIRECTORY;
-        if (made && at != null && (kind == Kind.FORGOTTEN || ofAnotherBroker)) {
+        if (made && at != null && !world.broker(broker).isRetired() && (kind == Kind.FORGOTTEN || ofAnotherBroker)) {
             made = false;
             world.broker(broker).kill();
             if (ofAnotherBroker) {

@@ -60,7 +60,14 @@ public final class DiskMistakes {
     private void change(int broker, SimDisk disk, String path, String what, Runnable change) {
         world.timeline().note(disk.name() + "/" + path + " " + what);
         excuse(broker, disk, path);
-        world.records().whileRemoving(change);
+        if (path.endsWith(".log")) {
+            world.invariants().expectDamage();
+        }
+        if (world.broker(broker).hasPower()) {
+            world.records().whileRemoving(change);
+        } else {
+            world.records().whileTearing(change); // recovery cannot tell a missing file from a lost write
+        }
         excuse(broker, disk, path);
     }
 

@@ -164,6 +164,10 @@ public final class SimNode {
         hold();
     }
 
+    boolean hasPower() {
+        return powered;
+    }
+
     boolean isRetired() {
         return retired;
     }
@@ -265,6 +269,7 @@ public final class SimNode {
                 HEAP_BYTES,
                 reason -> exit(started, reason),
                 NO_LOGGERS,
+                List.of(),
                 alarms);
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {
