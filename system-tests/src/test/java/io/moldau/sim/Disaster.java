@@ -32,6 +32,11 @@ interface Disaster {
         return true;
     }
 
+    /** Whether only the checkpoints can show it, which a killed broker has not written for its last seconds. */
+    default boolean needsCheckpoints() {
+        return false;
+    }
+
     /** How the brokers end before a disaster. */
     enum Halt {
         /** Not at all: afterwards the operator restarts them one by one. */
@@ -89,6 +94,11 @@ interface Disaster {
         @Override
         public void correct(World world) {
             mistake.correct(world);
+        }
+
+        @Override
+        public boolean needsCheckpoints() {
+            return mistake.shortensLogs();
         }
     }
 

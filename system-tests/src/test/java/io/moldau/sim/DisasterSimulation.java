@@ -37,6 +37,9 @@ final class DisasterSimulation implements Run {
     /** The operator lets the controller find a leader for so long, and brokers register. */
     private static final int PATIENCE_MS = 15_000;
 
+    /** Longer than followers take to learn the high watermark, and all replicas to write it down. */
+    private static final int CHECKPOINTED_MS = 6_000;
+
     /** Longer than retention and the deletion of files take. */
     private static final int AFTERMATH_MS = 2_500;
 
@@ -165,10 +168,14 @@ final class DisasterSimulation implements Run {
             SimWriter writer = begin();
             live();
             if (!stranded) {
-                if (chance.nextBoolean()) {
+                boolean idles = halt == Halt.KILL && disasters.stream().anyMatch(Disaster::needsCheckpoints);
+                if (idles || chance.nextBoolean()) {
                     writer.finish();
                 }
-                world.runFor(chance.nextInt(GAP_MS));
+                if (idles) {
+                    await(writer::isDone, "each write has a result");
+                }
+                world.runFor((idles ? CHECKPOINTED_MS : 0) + chance.nextInt(GAP_MS));
                 writer.slowly();
                 survive();
             }

@@ -66,8 +66,9 @@ final class DiskMistake {
         return kind;
     }
 
-    Target target() {
-        return target;
+    /** Whether it may leave a log in place that lacks its end. */
+    boolean shortensLogs() {
+        return kind == Kind.RESTORED || (kind == Kind.CLONED ? target == Target.PARTITION : target == Target.FILE);
     }
 
     /** Makes the copy, if the mistake needs one. */

@@ -237,7 +237,6 @@ public final class SimNode {
         Timeline timeline = world.timeline();
         SimProcess started = new SimProcess(host(), timeline, clock);
         process = started;
-        alarms = new Alarms();
         SimLoop controllerLoop = started.loop("home");
         List<SimLoop> loops = IntStream.rangeClosed(0, timeline.chance().nextInt(MAX_LOOPS))
                 .mapToObj(number -> started.loop("loop" + number))
@@ -268,9 +267,8 @@ public final class SimNode {
                 -1,
                 HEAP_BYTES,
                 reason -> exit(started, reason),
-                NO_LOGGERS,
-                List.of(),
-                alarms);
+                NO_LOGGERS);
+        alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {
                 note("serves");
