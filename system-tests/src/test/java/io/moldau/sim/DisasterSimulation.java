@@ -27,6 +27,16 @@ import java.util.stream.Stream;
  */
 final class DisasterSimulation implements Run {
 
+    /** What the user does between the backups and the disaster, which makes the backups most misleading. */
+    enum LastChange {
+        /** Nothing: the backups are from any earlier moment. */
+        NONE,
+        /** Deletes the topic and creates it again, so that the earlier one has the longer logs. */
+        RECREATION,
+        /** Moves each partition to other brokers. */
+        MOVE
+    }
+
     private static final String TOPIC = Simulation.TOPIC;
     private static final int MAX_FAULTS = 3;
     private static final int MAX_CHANGES = 3;
@@ -63,10 +73,7 @@ final class DisasterSimulation implements Run {
     private Schedule schedule;
     private Halt halt;
     private List<Disaster> disasters = new ArrayList<>();
-
-    /** Whether the backups are of an earlier topic of the same name, which has longer logs. */
-    private boolean restoresEarlierTopic;
-
+    private LastChange lastChange;
     private boolean stranded;
 
     DisasterSimulation(long seed, boolean onQuorum, int maxFaults) {
@@ -85,7 +92,8 @@ final class DisasterSimulation implements Run {
             halts.set(halts.indexOf(Halt.NONE), Halt.POWER_CUT);
         }
         this.halt = halts.get(chance.nextInt(halts.size()));
-        this.restoresEarlierTopic = chance.nextInt(5) == 0;
+        int change = chance.nextInt(5);
+        this.lastChange = change == 0 ? LastChange.RECREATION : change == 1 ? LastChange.MOVE : LastChange.NONE;
         this.schedule = drawSchedule().first(maxFaults);
         if (onQuorum) {
             settings.putAll(SimQuorum.settings(Simulation.BROKERS));
@@ -146,9 +154,9 @@ final class DisasterSimulation implements Run {
         return this;
     }
 
-    /** Takes the backups from an earlier topic of the same name. */
-    DisasterSimulation afterRecreation() {
-        restoresEarlierTopic = true;
+    /** Replaces the last change that the seed has drawn. */
+    DisasterSimulation after(LastChange change) {
+        lastChange = change;
         return this;
     }
 
@@ -204,6 +212,10 @@ final class DisasterSimulation implements Run {
         createTopic();
     }
 
+    private void moveToNextBrokers(TopicPartition partition) {
+        world.operator().reassign(partition, world.store().replicas(partition).stream().map(id -> id % Simulation.BROKERS + 1).toList());
+    }
+
     private SimWriter writer() {
         return world.writer(TOPIC, Simulation.PARTITIONS, SimWriter.Acks.ALL).unchecked();
     }
@@ -222,12 +234,16 @@ final class DisasterSimulation implements Run {
             }
         }
         await(() -> world.operator().isDone() || isAnyStranded(), world.operator());
-        if (restoresEarlierTopic && !isAnyStranded()) {
+        if (lastChange != LastChange.NONE && !isAnyStranded()) {
             disasters.forEach(disaster -> disaster.prepare(world));
-            recreateTopic();
-            await(world.operator()::isDone, world.operator());
+            if (lastChange == LastChange.RECREATION) {
+                recreateTopic();
+            } else {
+                partitions().forEach(this::moveToNextBrokers);
+            }
+            await(() -> world.operator().isDone() && world.store().unsettled().isEmpty(), world.operator());
             SimWriter writer = writer();
-            await(() -> writer.acknowledged() > 0, "the new topic has a record");
+            await(() -> writer.acknowledged() > 0, "a record is written after the last change");
             writer.finish();
         }
         stranded = isAnyStranded();
@@ -418,7 +434,7 @@ final class DisasterSimulation implements Run {
 
     @Override
     public String toString() {
-        return "%s\n%d replicas, %s\n%s\nhalt %s, then %s%s"
+        return "%s\n%d replicas, %s\n%s\nhalt %s, then %s, after %s"
                 .formatted(
                         settings,
                         replicas,
@@ -426,6 +442,6 @@ final class DisasterSimulation implements Run {
                         schedule,
                         halt,
                         disasters,
-                        restoresEarlierTopic ? " of an earlier topic" : "");
+                        lastChange);
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.sim;
 
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import java.util.Arrays;
 import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.sim.disk.SimDisk;
 import java.util.LinkedHashSet;
@@ -39,6 +41,7 @@ final class DiskMistake {
 
     private @Nullable Place place;
     private SimDisk.@Nullable Copy copy;
+    private String topicOfCopy = "";
     private boolean made;
 
     DiskMistake(int broker, Kind kind, Target target, int pick) {
@@ -77,6 +80,7 @@ final class DiskMistake {
             SimNode source = world.broker(kind == Kind.CLONED ? broker % Simulation.BROKERS + 1 : broker);
             place = choose(source);
             copy = place == null ? null : source.disk(place.disk()).copy(place.path());
+            topicOfCopy = place == null ? "" : topicOf(source, place);
         }
     }
 
@@ -84,7 +88,7 @@ final class DiskMistake {
     void make(World world) {
         SimNode node = world.broker(broker);
         Place at = kind == Kind.RESTORED || kind == Kind.CLONED ? place : choose(node);
-        if (at == null || (kind == Kind.FORGOTTEN && node.disks().size() == 1) || endangersQuorum(world, at)) {
+        if (at == null || (kind == Kind.FORGOTTEN && node.disks().size() == 1) || endangersQuorum(world, at) || mixesTopics(node, at)) {
             return;
         }
         place = at;
@@ -94,6 +98,18 @@ final class DiskMistake {
             case RESTORED, CLONED -> world.diskMistakes().restore(broker, at.disk(), Objects.requireNonNull(copy));
             case FORGOTTEN -> world.diskMistakes().forget(broker, at.disk());
         }
+    }
+
+    /** No file of a log names its topic, so no broker can tell a single one of an earlier topic from its own. */
+    private boolean mixesTopics(SimNode node, Place at) {
+        return kind == Kind.RESTORED && !topicOfCopy.equals(topicOf(node, at));
+    }
+
+    /** Identifies the topic of a file in a partition's directory; empty for other places. */
+    private static String topicOf(SimNode node, Place at) {
+        String file = at.path().substring(0, at.path().indexOf('/') + 1) + PartitionMetadataFile.NAME;
+        SimDisk disk = node.disk(at.disk());
+        return disk.exists(file) ? Arrays.toString(disk.bytes(file)) : "";
     }
 
     /** Raft holds only while a majority keeps its log, and no voter returns with an older one. */

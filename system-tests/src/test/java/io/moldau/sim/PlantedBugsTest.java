@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.sim.DisasterSimulation.LastChange;
 import io.moldau.sim.plant.ForgetsDirectories;
 import io.moldau.sim.plant.DeletesWithoutProof;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
@@ -138,7 +139,7 @@ class PlantedBugsTest {
 
     @Test
     void deletingALogThatARestoredStoreGivesToOthers() {
-        assertFoundInDisaster(DeletesWithoutProof::ofOtherBrokers, Halt.SHUTDOWN, Disaster.StoreRestored::new);
+        assertFound(100, DeletesWithoutProof::ofOtherBrokers, seed -> disaster(seed, Halt.KILL, new Disaster.StoreRestored()).after(LastChange.MOVE));
     }
 
     @Test
@@ -148,7 +149,7 @@ class PlantedBugsTest {
 
     @Test
     void comparingTheLogsOfDifferentTopics() {
-        assertFound(100, MisstatesLogEnds::withoutTopicIds, seed -> disaster(seed, Halt.POWER_CUT, withFiles(Kind.RESTORED, Target.PARTITION)).afterRecreation());
+        assertFound(100, MisstatesLogEnds::withoutTopicIds, seed -> disaster(seed, Halt.POWER_CUT, withFiles(Kind.RESTORED, Target.PARTITION)).after(LastChange.RECREATION));
     }
 
     @Test
