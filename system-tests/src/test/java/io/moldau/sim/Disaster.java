@@ -100,6 +100,12 @@ interface Disaster {
         public boolean needsCheckpoints() {
             return mistake.shortensLogs();
         }
+
+        /** After a power cut the controller compares the logs that it is shown, and waits for no directory. */
+        @Override
+        public boolean leavesEvidence(Halt halt) {
+            return halt != Halt.POWER_CUT || mistake.kind() != DiskMistake.Kind.FORGOTTEN;
+        }
     }
 
     /** ZooKeeper is restored from a backup. */

@@ -131,9 +131,6 @@ final class DiskMistake {
                 world.diskMistakes().remove(broker, at.disk(), "");
             }
             world.diskMistakes().remember(broker);
-            if (world.broker(broker).disks().stream().filter(disk -> disk.exists(QuorumLog.NAME)).count() > 1) {
-                world.diskMistakes().remove(broker, at.disk(), QuorumLog.NAME); // the older one, as the broker asks
-            }
             world.broker(broker).ensureRunning();
         }
     }
