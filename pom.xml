@@ -86,6 +86,7 @@
     <seed.random>false</seed.random>
     <!-- How many simulated clusters a build runs, from which seed on, or for how many minutes. -->
     <sim.seeds>200</sim.seeds>
+    <sim.mistakes>40</sim.mistakes>
     <quorum.seeds>30</quorum.seeds>
     <sim.from>1</sim.from>
     <sim.minutes>0</sim.minutes>
@@ -255,6 +256,7 @@
               <!-- LeakGuard tracks every buffer of its class. A random sample from another class would fail it by chance. -->
               <io.netty.leakDetection.level>disabled</io.netty.leakDetection.level>
               <sim.seeds>${sim.seeds}</sim.seeds>
+              <sim.mistakes>${sim.mistakes}</sim.mistakes>
               <quorum.seeds>${quorum.seeds}</quorum.seeds>
               <sim.from>${sim.from}</sim.from>
               <sim.minutes>${sim.minutes}</sim.minutes>
@@ -367,6 +369,7 @@
         <tests.left.out/>
         <seed.random>true</seed.random>
         <sim.seeds>1000</sim.seeds>
+        <sim.mistakes>1000</sim.mistakes>
         <quorum.seeds>1000</quorum.seeds>
       </properties>
     </profile>

@@ -1,7 +1,6 @@
 package io.moldau.sim;
 
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import java.nio.charset.StandardCharsets;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Disaster.Halt;
 import io.moldau.sim.Schedule.Entry;
@@ -9,6 +8,7 @@ import io.moldau.sim.check.AcknowledgedRecords.Survivors;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.Traced;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -213,7 +213,12 @@ final class DisasterSimulation implements Run {
     }
 
     private void moveToNextBrokers(TopicPartition partition) {
-        world.operator().reassign(partition, world.store().replicas(partition).stream().map(id -> id % Simulation.BROKERS + 1).toList());
+        world.operator()
+                .reassign(
+                        partition,
+                        world.store().replicas(partition).stream()
+                                .map(id -> id % Simulation.BROKERS + 1)
+                                .toList());
     }
 
     private SimWriter writer() {
@@ -271,7 +276,9 @@ final class DisasterSimulation implements Run {
         recover();
         world.runFor(AFTERMATH_MS);
         for (TopicPartition partition : survivors.keySet()) {
-            await(() -> liveReplicas(partition).isEmpty() || world.store().leader(partition) >= 0, partition + " has a leader");
+            await(
+                    () -> liveReplicas(partition).isEmpty() || world.store().leader(partition) >= 0,
+                    partition + " has a leader");
         }
         requireRecords();
     }
@@ -363,10 +370,13 @@ final class DisasterSimulation implements Run {
             node.kill();
             String id = String.valueOf(world.store().topicId(TOPIC));
             for (SimDisk disk : node.disks()) {
-                partitions().map(TopicPartition::toString).filter(log -> isOfOtherTopic(disk, log, id)).forEach(log -> {
-                    disk.restore(disk.copy(log).at(log + "." + "0".repeat(32) + "-stray"));
-                    disk.remove(log);
-                });
+                partitions()
+                        .map(TopicPartition::toString)
+                        .filter(log -> isOfOtherTopic(disk, log, id))
+                        .forEach(log -> {
+                            disk.restore(disk.copy(log).at(log + "." + "0".repeat(32) + "-stray"));
+                            disk.remove(log);
+                        });
             }
             node.start();
             await(() -> node.broker() != null, new Refusal(node));
@@ -435,13 +445,6 @@ final class DisasterSimulation implements Run {
     @Override
     public String toString() {
         return "%s\n%d replicas, %s\n%s\nhalt %s, then %s, after %s"
-                .formatted(
-                        settings,
-                        replicas,
-                        topic,
-                        schedule,
-                        halt,
-                        disasters,
-                        lastChange);
+                .formatted(settings, replicas, topic, schedule, halt, disasters, lastChange);
     }
 }

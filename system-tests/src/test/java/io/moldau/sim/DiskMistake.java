@@ -1,9 +1,8 @@
 package io.moldau.sim;
 
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
-import java.util.Arrays;
-import io.moldau.broker.log.quorum.QuorumLog;
 import io.moldau.sim.disk.SimDisk;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -88,7 +87,10 @@ final class DiskMistake {
     void make(World world) {
         SimNode node = world.broker(broker);
         Place at = kind == Kind.RESTORED || kind == Kind.CLONED ? place : choose(node);
-        if (at == null || (kind == Kind.FORGOTTEN && node.disks().size() == 1) || endangersQuorum(world, at) || mixesTopics(node, at)) {
+        if (at == null
+                || (kind == Kind.FORGOTTEN && node.disks().size() == 1)
+                || endangersQuorum(world, at)
+                || mixesTopics(node, at)) {
             return;
         }
         place = at;

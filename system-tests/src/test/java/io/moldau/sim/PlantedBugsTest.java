@@ -2,14 +2,10 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.sim.DisasterSimulation.LastChange;
-import io.moldau.sim.plant.ForgetsDirectories;
-import io.moldau.sim.plant.DeletesWithoutProof;
-import io.moldau.sim.plant.TrustsAnEmptyStore;
-import io.moldau.sim.plant.MisstatesLogEnds;
-import io.moldau.sim.DiskMistake.Target;
-import io.moldau.sim.DiskMistake.Kind;
 import io.moldau.sim.Disaster.Halt;
+import io.moldau.sim.DisasterSimulation.LastChange;
+import io.moldau.sim.DiskMistake.Kind;
+import io.moldau.sim.DiskMistake.Target;
 import io.moldau.sim.Variant.Activity;
 import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.plant.AcknowledgesEarly;
@@ -17,16 +13,20 @@ import io.moldau.sim.plant.CommitsAborted;
 import io.moldau.sim.plant.CommitsTooFar;
 import io.moldau.sim.plant.CountsOldEpochs;
 import io.moldau.sim.plant.CutsAtHighWatermark;
+import io.moldau.sim.plant.DeletesWithoutProof;
 import io.moldau.sim.plant.ForgetsBrokerEpochs;
+import io.moldau.sim.plant.ForgetsDirectories;
 import io.moldau.sim.plant.HidesAborted;
 import io.moldau.sim.plant.HidesLostWrites;
 import io.moldau.sim.plant.JoinsBelowEpochStart;
+import io.moldau.sim.plant.MisstatesLogEnds;
 import io.moldau.sim.plant.MixesOutcomes;
 import io.moldau.sim.plant.ObeysAnyController;
 import io.moldau.sim.plant.Plant;
 import io.moldau.sim.plant.ReadsUncommitted;
 import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
+import io.moldau.sim.plant.TrustsAnEmptyStore;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
@@ -129,7 +129,8 @@ class PlantedBugsTest {
 
     @Test
     void trustingAnEmptyStore() {
-        assertFoundInDisaster(TrustsAnEmptyStore::new, Halt.NONE, () -> new Disaster.Undone(new Mistake.WrongStore(false)));
+        assertFoundInDisaster(
+                TrustsAnEmptyStore::new, Halt.NONE, () -> new Disaster.Undone(new Mistake.WrongStore(false)));
     }
 
     @Test
@@ -139,7 +140,10 @@ class PlantedBugsTest {
 
     @Test
     void deletingALogThatARestoredStoreGivesToOthers() {
-        assertFound(100, DeletesWithoutProof::ofOtherBrokers, seed -> disaster(seed, Halt.KILL, new Disaster.StoreRestored()).after(LastChange.MOVE));
+        assertFound(
+                100,
+                DeletesWithoutProof::ofOtherBrokers,
+                seed -> disaster(seed, Halt.KILL, new Disaster.StoreRestored()).after(LastChange.MOVE));
     }
 
     @Test
@@ -149,12 +153,17 @@ class PlantedBugsTest {
 
     @Test
     void comparingTheLogsOfDifferentTopics() {
-        assertFound(100, MisstatesLogEnds::withoutTopicIds, seed -> disaster(seed, Halt.POWER_CUT, withFiles(Kind.RESTORED, Target.PARTITION)).after(LastChange.RECREATION));
+        assertFound(
+                100,
+                MisstatesLogEnds::withoutTopicIds,
+                seed -> disaster(seed, Halt.POWER_CUT, withFiles(Kind.RESTORED, Target.PARTITION))
+                        .after(LastChange.RECREATION));
     }
 
     @Test
     void forgettingADirectory() {
-        assertFoundInDisaster(ForgetsDirectories::new, Halt.SHUTDOWN, () -> withFiles(Kind.FORGOTTEN, Target.LOG_DIRECTORY));
+        assertFoundInDisaster(
+                ForgetsDirectories::new, Halt.SHUTDOWN, () -> withFiles(Kind.FORGOTTEN, Target.LOG_DIRECTORY));
     }
 
     private static Disaster withFiles(Kind kind, Target target) {
@@ -191,7 +200,9 @@ class PlantedBugsTest {
             plant.sow(run.world());
             BrokenRuleError found = broken(run);
             if (found != null) {
-                assertThat(broken(simulations.apply(FROM + seeds - 1))).as("the same run without the bug").isNull();
+                assertThat(broken(simulations.apply(FROM + seeds - 1)))
+                        .as("the same run without the bug")
+                        .isNull();
                 System.out.printf(
                         "PlantedBugsTest: %s: found after %d seeds: %s%n",
                         plant.getClass().getSimpleName(), seeds, found.getMessage());

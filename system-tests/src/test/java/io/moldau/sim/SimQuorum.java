@@ -1,14 +1,14 @@
 package io.moldau.sim;
 
 import io.moldau.broker.log.quorum.QuorumLog;
-import java.util.List;
-import io.moldau.sim.disk.SimDisk;
-import java.util.ArrayList;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.raft.CommittedTree;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.sim.disk.SimDisk;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,7 +42,10 @@ final class SimQuorum {
     Runnable backUp(List<SimNode> nodes) {
         Runnable tree = committed.backUp();
         List<SimDisk.Copy> logs = new ArrayList<>();
-        List<SimDisk> disks = nodes.stream().map(SimNode::disk).filter(disk -> disk.exists(QuorumLog.NAME)).toList();
+        List<SimDisk> disks = nodes.stream()
+                .map(SimNode::disk)
+                .filter(disk -> disk.exists(QuorumLog.NAME))
+                .toList();
         disks.forEach(disk -> logs.add(disk.copy(QuorumLog.NAME)));
         return () -> {
             tree.run();

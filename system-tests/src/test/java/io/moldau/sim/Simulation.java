@@ -17,7 +17,6 @@ import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.client.SimWeakReader;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
-import io.moldau.sim.plant.Plant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.moldau.sim;
 
-import io.moldau.protocol.wire.Uuid;
-import org.jspecify.annotations.Nullable;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.LeaderAndIsr;
@@ -12,6 +10,7 @@ import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Ordered;
+import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The partitions and settings in the metadata store. The ISRs are read again when the store has changed. */
 final class StoreView {
@@ -97,7 +97,9 @@ final class StoreView {
 
     @Nullable
     Uuid topicId(String topic) {
-        return tree.read(StorePaths.topic(topic), null).map(node -> TopicNode.decode(topic, node.data()).id()).orElse(null);
+        return tree.read(StorePaths.topic(topic), null)
+                .map(node -> TopicNode.decode(topic, node.data()).id())
+                .orElse(null);
     }
 
     boolean isRegistered(int broker) {

@@ -1,17 +1,17 @@
 package io.moldau.sim.plant;
 
-import java.io.UncheckedIOException;
-import io.moldau.controller.store.StorePaths;
-import java.util.regex.Pattern;
-import java.io.IOException;
-import io.moldau.sim.disk.SimDisk;
+import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.controller.store.MemoryTree;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.sim.World;
-import java.util.Objects;
-import io.moldau.broker.log.checkpoint.StrayNote;
-import java.util.regex.Matcher;
+import io.moldau.sim.disk.SimDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A broker deletes a log on the word of the store: the plant removes some of the logs that brokers set aside. */
 public final class DeletesWithoutProof implements Plant {
@@ -36,13 +36,14 @@ public final class DeletesWithoutProof implements Plant {
 
     @Override
     public void sow(World world) {
-        world.afterEachEvent(() -> world.brokers().forEach(node -> node.disks().forEach(disk -> {
-            try {
-                review(world.zooKeeper().tree(), node.id(), disk);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        })));
+        world.afterEachEvent(() -> world.brokers()
+                .forEach(node -> node.disks().forEach(disk -> {
+                    try {
+                        review(world.zooKeeper().tree(), node.id(), disk);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })));
     }
 
     private void review(MemoryTree tree, int broker, SimDisk disk) throws IOException {
@@ -62,10 +63,13 @@ public final class DeletesWithoutProof implements Plant {
 
     private static boolean isOf(TopicNode topic, SimDisk disk, String directory) {
         String file = directory + "/partition.metadata";
-        return !disk.exists(file) || new String(disk.bytes(file), StandardCharsets.UTF_8).contains(String.valueOf(topic.id()));
+        return !disk.exists(file)
+                || new String(disk.bytes(file), StandardCharsets.UTF_8).contains(String.valueOf(topic.id()));
     }
 
     private static boolean isReplica(TopicNode topic, int partition, int broker) {
-        return Objects.requireNonNull(topic.assignments().get(partition)).replicas().contains(broker);
+        return Objects.requireNonNull(topic.assignments().get(partition))
+                .replicas()
+                .contains(broker);
     }
 }

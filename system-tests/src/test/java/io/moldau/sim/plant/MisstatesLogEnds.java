@@ -2,10 +2,10 @@ package io.moldau.sim.plant;
 
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
-import io.moldau.protocol.wire.Uuid;
-import java.util.function.UnaryOperator;
 import io.moldau.protocol.message.DescribeLogEndsResponse;
 import io.moldau.protocol.message.DescribeLogEndsResponse.LogEndPartitionResult;
+import io.moldau.protocol.wire.Uuid;
+import java.util.function.UnaryOperator;
 
 /** The controller knows too little of the logs that it compares: the plant changes what DescribeLogEnds reports. */
 public final class MisstatesLogEnds extends FrameEditor {
@@ -30,8 +30,14 @@ public final class MisstatesLogEnds extends FrameEditor {
     @Override
     ApiMessage editResponse(String from, String to, ApiMessage request, ApiMessage response) {
         DescribeLogEndsResponse ends = (DescribeLogEndsResponse) response;
-        return Rows.with(ends, "topics", ends.topics().stream()
-                .map(topic -> Rows.with(topic, "partitions", topic.partitions().stream().map(edit).toList()))
-                .toList());
+        return Rows.with(
+                ends,
+                "topics",
+                ends.topics().stream()
+                        .map(topic -> Rows.with(
+                                topic,
+                                "partitions",
+                                topic.partitions().stream().map(edit).toList()))
+                        .toList());
     }
 }

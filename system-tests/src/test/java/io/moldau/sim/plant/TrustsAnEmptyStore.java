@@ -1,15 +1,15 @@
 package io.moldau.sim.plant;
 
-import io.moldau.controller.store.ConfigNode;
-import java.util.TreeMap;
 import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.controller.store.StorePaths;
-import io.moldau.sim.World;
-import io.moldau.controller.store.StoreOp;
-import java.util.Map;
-import io.moldau.controller.store.WitnessNode;
-import java.util.List;
+import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.MemoryTree;
+import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.WitnessNode;
+import io.moldau.sim.World;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Running brokers take an empty store for their own, and a missing node for default settings. The plant takes out three
@@ -38,7 +38,9 @@ public final class TrustsAnEmptyStore implements Plant {
         for (String path : tree.paths()) {
             if (path.startsWith(settings + "/")) {
                 known.put(path, ConfigNode.encode(Map.of()));
-            } else if (path.startsWith("/cluster") || path.startsWith(WitnessNode.PARENT) || settings.startsWith(path)) {
+            } else if (path.startsWith("/cluster")
+                    || path.startsWith(WitnessNode.PARENT)
+                    || settings.startsWith(path)) {
                 known.put(path, tree.read(path, null).orElseThrow().data());
             }
         }
