@@ -76,7 +76,8 @@ final class Registration {
             metadata.onRegistered(registered.value().epoch());
             control.onRegistered();
         } else {
-            live.completeExceptionally(new StartupException(registered.toString()));
+            live.completeExceptionally(new StartupException(
+                    registered instanceof Outcome.Refused<?> refused ? refused.detail() : registered.toString()));
         }
     }
 }

@@ -254,15 +254,16 @@ class ProofStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"notification", "restart", "change"})
+    @ValueSource(strings = {"notification", "watch", "restart", "change"})
     void settingsThatVanishAreNotTheDefaults(String noticedBy) {
         startWith(3, 3, Map.of());
         long end = write();
 
-        world.storeMistakes().deleteSettings(TOPIC, noticedBy.equals("notification"));
         if (noticedBy.equals("restart")) {
             killAll();
-        } else if (noticedBy.equals("change")) {
+        }
+        world.storeMistakes().deleteSettings(TOPIC, noticedBy.equals("notification"));
+        if (noticedBy.equals("change")) {
             world.operator().configure(TOPIC, "flush.ms", "1000");
         }
         startAll();

@@ -9,9 +9,11 @@ import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class ConfigFeed implements Feed {
     /** Counts the reconnections to the store. */
     private int reconnects;
 
+    /** Counts the watches on the topics' settings: only the latest is renewed. */
+    private int listings;
+
     /** Receives settings, on the store's loop. */
     @FunctionalInterface
     public interface Listener {
@@ -61,6 +66,7 @@ public final class ConfigFeed implements Feed {
     @Override
     public void start(Consumer<Outcome<Boolean>> done) {
         notifications.start(done);
+        watchTopics(++listings);
     }
 
     @Override
@@ -68,6 +74,24 @@ public final class ConfigFeed implements Feed {
         reconnects++;
         notifications.resume();
         repeatReads();
+        watchTopics(++listings);
+    }
+
+    /** A tool that deletes the node of a topic's settings sends no notification. */
+    private void watchTopics(int listing) {
+        if (listing != listings) {
+            return;
+        }
+        store.children(StorePaths.configs(ConfigEntity.Kind.TOPICS), () -> watchTopics(listing), listed -> {
+            if (listed.isDone() || listed.failedWith(StoreError.NO_NODE)) {
+                Set<String> names = new HashSet<>(listed.isDone() ? listed.value() : List.of());
+                known.stream()
+                        .filter(entity -> entity.kind() == ConfigEntity.Kind.TOPICS && !names.contains(entity.name()))
+                        .sorted(Comparator.comparing(ConfigEntity::name))
+                        .toList()
+                        .forEach(entity -> refresh(entity, () -> {}));
+            }
+        });
     }
 
     /**

@@ -41,7 +41,7 @@ public final class VerifiedStore implements MetadataStore {
     /** The event of a connection that is not verified yet. */
     private @Nullable SessionEvent withheld;
 
-    /** The requests that wait for the first verdict on that connection; null while none is outstanding. */
+    /** The requests and answers that wait for the first verdict on that connection; null while none is outstanding. */
     private @Nullable List<Runnable> waiting;
 
     /** Why requests are refused; null while they pass. */
@@ -207,30 +207,40 @@ public final class VerifiedStore implements MetadataStore {
         }
     }
 
-    private <T> void send(Runnable request, Consumer<Outcome<T>> done) {
+    private <T> void send(Consumer<Consumer<Outcome<T>>> request, Consumer<Outcome<T>> done) {
         String reason = refusal;
         if (waiting != null) {
             waiting.add(() -> send(request, done));
         } else if (reason != null) {
             loop.execute(() -> done.accept(Outcome.refused(StoreError.CONNECTION_LOSS, reason)));
         } else {
-            request.run();
+            request.accept(outcome -> answer(outcome, done));
+        }
+    }
+
+    /** A request that was sent without a connection is answered by whatever store the next one leads to. */
+    private <T> void answer(Outcome<T> outcome, Consumer<Outcome<T>> done) {
+        String reason = refusal;
+        if (waiting != null) {
+            waiting.add(() -> answer(outcome, done));
+        } else {
+            done.accept(reason == null ? outcome : Outcome.refused(StoreError.CONNECTION_LOSS, reason));
         }
     }
 
     @Override
     public void read(String path, Runnable watch, Consumer<Outcome<Optional<StoredNode>>> done) {
-        send(() -> store.read(path, watch, done), done);
+        send(answer -> store.read(path, watch, answer), done);
     }
 
     @Override
     public void children(String path, Runnable watch, Consumer<Outcome<List<String>>> done) {
-        send(() -> store.children(path, watch, done), done);
+        send(answer -> store.children(path, watch, answer), done);
     }
 
     @Override
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
-        send(() -> store.commit(ops, done), done);
+        send(answer -> store.commit(ops, answer), done);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.moldau.controller.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigChangeNode;
 import io.moldau.controller.store.ConfigNode;
@@ -245,7 +246,7 @@ class ConfigFeedTest extends StoreFixture {
     }
 
     @Test
-    void malformedSettingsAndNotificationsAreIgnored() {
+    void malformedNotificationsAreIgnoredAndMalformedSettingsAreUnconfirmed() {
         Map<ConfigEntity, Optional<Map<String, String>>> seen = new HashMap<>();
         ConfigFeed feed = new ConfigFeed(store, seen::put);
         write(other, StoreOp.create("/config/topics/bad", new byte[] {'?'}));
@@ -256,6 +257,8 @@ class ConfigFeedTest extends StoreFixture {
                         "/config/changes/config_change_", new byte[] {'?'}, StoreOp.Lifetime.PERSISTENT_SEQUENTIAL));
         change(ConfigEntity.topic("t"), Map.of("a", "1"));
         scheduler.runReady();
-        assertThat(seen).containsOnlyKeys(ConfigEntity.topic("t"));
+        assertThat(seen)
+                .containsOnlyKeys(ConfigEntity.topic("t"), ConfigEntity.topic("bad"))
+                .containsEntry(ConfigEntity.topic("bad"), Optional.of(Map.of(TopicConfig.UNCONFIRMED, "true")));
     }
 }
