@@ -19,6 +19,8 @@ public final class WireReader {
 
     private static final int INITIAL_LIST_CAPACITY = 1024;
     private static final int LIST_GROWTH = 8;
+
+    private static final Object[] NO_ELEMENTS = {};
     private static final int SLICE_BYTES = 96;
     private static final int INT_LIST_BYTES = 24;
     private static final int UUID_BYTES = 32;
@@ -198,11 +200,22 @@ public final class WireReader {
     /** As {@link #readList}, with null for a count of −1. */
     public <T> @Nullable List<T> readNullableList(
             int count, int minElementBytes, int elementHeapBytes, Function<WireReader, T> element) {
-        if (isNull(count)) {
-            return null;
+        Object[] elements = beginList(count, minElementBytes, elementHeapBytes);
+        for (int i = 0; i < count; i++) {
+            elements = withElement(elements, count, i, element.apply(this));
         }
-        if (count == 0) {
-            return List.of();
+        return endNullableList(elements, count);
+    }
+
+    /**
+     * The first step of {@link #readList}, for a caller that reads the elements in a loop of its own: it passes each to
+     * {@link #withElement}, and the last array to {@link #endList}.
+     *
+     * @return an array for the first elements
+     */
+    public Object[] beginList(int count, int minElementBytes, int elementHeapBytes) {
+        if (isNull(count) || count == 0) {
+            return NO_ELEMENTS;
         }
         checkCount(count, minElementBytes);
         elementCount += count;
@@ -210,16 +223,30 @@ public final class WireReader {
         // one.
         int slotBytes = count <= INITIAL_LIST_CAPACITY ? Integer.BYTES : 2 * Integer.BYTES + 1;
         budget.charge(HeapBudget.LIST_BYTES + (long) count * (elementHeapBytes + slotBytes));
-        // The array contains only elements of the right type, and no other code can access it.
-        @SuppressWarnings("unchecked")
-        T[] elements = (T[]) new Object[Math.min(count, INITIAL_LIST_CAPACITY)];
-        for (int i = 0; i < count; i++) {
-            if (i == elements.length) {
-                elements = Arrays.copyOf(elements, (int) Math.min(count, (long) LIST_GROWTH * i));
-            }
-            elements[i] = element.apply(this);
+        return new Object[Math.min(count, INITIAL_LIST_CAPACITY)];
+    }
+
+    /** Stores the next of {@code count} elements, and returns the array that has it: a larger one if necessary. */
+    public static Object[] withElement(Object[] elements, int count, int index, @Nullable Object element) {
+        Object[] array = index < elements.length
+                ? elements
+                : Arrays.copyOf(elements, (int) Math.min(count, (long) LIST_GROWTH * index));
+        array[index] = element;
+        return array;
+    }
+
+    /** The unmodifiable list of all {@code count} elements, which are of type {@code T}; it takes over the array. */
+    public <T> List<T> endList(Object[] elements, int count) {
+        return notNull(endNullableList(elements, count));
+    }
+
+    /** As {@link #endList}, with null for a count of −1. */
+    @SuppressWarnings("unchecked") // the caller has stored elements of this type only
+    public <T> @Nullable List<T> endNullableList(Object[] elements, int count) {
+        if (count < 0) {
+            return null;
         }
-        return Collections.unmodifiableList(Arrays.asList(elements));
+        return count == 0 ? List.of() : Collections.unmodifiableList(Arrays.asList((T[]) elements));
     }
 
     public List<Integer> readInt32List(int count) {

@@ -22,7 +22,11 @@ final class ReadEmitter {
         out.blank();
         out.line("private static $ $(WireReader in) {", struct.name(), context.method("read", struct.name()));
         for (Field field : struct.untagged(version)) {
-            out.line("$ $ = $;", JavaTypes.declared(field), field.name(), value(field));
+            if (field.type() instanceof ArrayOf array && array.element() != Primitive.INT32) {
+                readList(field, array);
+            } else {
+                out.line("$ $ = $;", JavaTypes.declared(field), field.name(), value(field));
+            }
         }
         if (context.isFlexible()) {
             readTags(struct.tagged(version));
@@ -32,6 +36,36 @@ final class ReadEmitter {
                 .collect(Collectors.joining(", "));
         out.line("return new $($);", struct.name(), arguments);
         out.line("}");
+    }
+
+    /**
+     * Prints a loop. For a method reference the JVM would generate a class at the first use of each list in each
+     * version, on the loop that serves other clients as well.
+     */
+    private void readList(Field field, ArrayOf array) {
+        // No field has an underscore in its name.
+        String count = field.name() + "_count";
+        String elements = field.name() + "_elements";
+        String element = array.element() instanceof StructOf struct
+                ? "%s.%s(in)".formatted(struct.name(), context.method("read", struct.name()))
+                : primitive("in", "read", (Primitive) array.element());
+        out.line("int $ = $;", count, length("in", array));
+        out.line(
+                "Object[] $ = in.beginList($, $, $);",
+                elements,
+                count,
+                context.minBytes(array.element()),
+                JavaTypes.heapBytes(array.element(), context.message()));
+        out.line("for (int i = 0; i < $; i++) {", count);
+        out.line("$ = WireReader.withElement($, $, i, $);", elements, elements, count, element);
+        out.line("}");
+        out.line(
+                "$ $ = in.end$List($, $);",
+                JavaTypes.declared(field),
+                field.name(),
+                context.isNullable(field) ? "Nullable" : "",
+                elements,
+                count);
     }
 
     private void readTags(List<Field> tagged) {

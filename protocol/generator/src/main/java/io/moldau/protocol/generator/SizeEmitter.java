@@ -23,7 +23,7 @@ final class SizeEmitter {
         }
         List<Field> tagged = struct.tagged(context.version());
         int constant = 0;
-        List<String> variable = new ArrayList<>();
+        List<Field> variable = new ArrayList<>();
         for (Field field : struct.untagged(context.version())) {
             int fixed = field.type() instanceof ArrayOf || context.isNullable(field)
                     ? -1
@@ -31,14 +31,14 @@ final class SizeEmitter {
             if (fixed >= 0) {
                 constant += fixed;
             } else {
-                variable.add(value(field));
+                variable.add(field);
             }
         }
         out.blank();
         out.line("private int $() {", context.method("size", struct.name()));
         // The number of tags always fits in one byte.
         out.line("int size = $;", constant + (context.isFlexible() ? 1 : 0));
-        variable.forEach(value -> out.line("size += $;", value));
+        variable.forEach(this::add);
         for (Field field : tagged) {
             out.line("if ($) {", JavaTypes.differsFromDefault(field));
             out.line("size += WireSize.ofTagged($, $);", field.tag(), value(field));
@@ -46,6 +46,28 @@ final class SizeEmitter {
         }
         out.line("return size;");
         out.line("}");
+    }
+
+    /** Prints a loop for a list whose elements differ in size, for the same reason as {@link ReadEmitter}. */
+    private void add(Field field) {
+        if (field.type() instanceof ArrayOf array && context.fixedBytes(array.element()) < 0) {
+            String name = "this." + field.name();
+            String element = name + ".get(i)";
+            out.line("size += $;", count(name));
+            out.line("for (int i = 0; $ != null && i < $.size(); i++) {", name, name);
+            out.line(
+                    "size += $;",
+                    array.element() instanceof StructOf struct
+                            ? struct(element, struct)
+                            : "WireSize.%s(%s)".formatted(method((Primitive) array.element()), element));
+            out.line("}");
+        } else {
+            out.line("size += $;", value(field));
+        }
+    }
+
+    private String count(String list) {
+        return context.isFlexible() ? "WireSize.ofCompactCount(" + list + ")" : "4";
     }
 
     /** The expression for the size of a field's value. */
@@ -60,8 +82,7 @@ final class SizeEmitter {
             return nullable ? "1 + (" + name + " == null ? 0 : " + size + ")" : size;
         }
         if (field.type() instanceof ArrayOf array) {
-            String count = context.isFlexible() ? "WireSize.ofCompactCount(" + name + ")" : "4";
-            return "%s + WireSize.ofElements(%s, %s)".formatted(count, name, element(array.element()));
+            return "%s + WireSize.ofElements(%s, %s)".formatted(count(name), name, element(array.element()));
         }
         Primitive primitive = (Primitive) field.type();
         int fixed = JavaTypes.fixedBytes(primitive);

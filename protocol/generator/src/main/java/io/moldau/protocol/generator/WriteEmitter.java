@@ -81,7 +81,7 @@ final class WriteEmitter {
             if (array.element() == Primitive.INT32) {
                 out.line("out.write$Int32List($);", compact, name);
             } else {
-                out.line("out.write$List($, $);", compact, name, element(array.element(), compact));
+                writeList(field, array.element(), compact);
             }
         } else if (field.type() == Primitive.RECORDS) {
             out.line("out.write$(Records.length($));", context.isFlexible() ? "CompactLength" : "Int32", name);
@@ -91,10 +91,18 @@ final class WriteEmitter {
         }
     }
 
-    private String element(FieldType type, String compact) {
-        return type instanceof StructOf struct
-                ? struct.name() + "::" + context.method("write", struct.name())
-                : "(element, to) -> to.write" + wireName((Primitive) type, compact) + "(element)";
+    /** Prints a loop, for the same reason as {@link ReadEmitter}. */
+    private void writeList(Field field, FieldType element, String compact) {
+        String name = "this." + field.name();
+        String length = context.isFlexible() ? "CompactLength" : "Int32";
+        out.line("out.write$($ == null ? -1 : $.size());", length, name, name);
+        out.line("for (int i = 0; $ != null && i < $.size(); i++) {", name, name);
+        if (element instanceof StructOf struct) {
+            out.line("$.get(i).$(out);", name, context.method("write", struct.name()));
+        } else {
+            out.line("out.write$($.get(i));", wireName((Primitive) element, compact), name);
+        }
+        out.line("}");
     }
 
     private static String wireName(Primitive type, String compact) {
