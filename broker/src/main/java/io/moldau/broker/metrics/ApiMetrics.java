@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,15 +126,22 @@ final class ApiMetrics {
                 addDeprecated(kind);
             }
         }));
-        names().filter(request -> of(request).findAny().isPresent()).forEach(request -> {
-            for (int i = 0; i < RequestMetrics.VERSIONS; i++) {
-                int version = i;
+        names().forEach(request -> of(request).forEach(counted -> addMeters(request, counted)));
+    }
+
+    /** Reads the counters directly: all APIs together have tens of thousands, and nearly all of them stay 0. */
+    private void addMeters(String request, RequestMetrics counted) {
+        for (int i = 0; i < RequestMetrics.VERSIONS; i++) {
+            int version = i;
+            if (counted.version(version) > 0) {
                 count(request, requests -> requests.version(version), "RequestsPerSec", "version", "" + version);
             }
-            for (ErrorCode error : ErrorCode.values()) {
+        }
+        for (ErrorCode error : ErrorCode.values()) {
+            if (counted.error(error) > 0) {
                 count(request, requests -> requests.error(error), "ErrorsPerSec", "error", error.name());
             }
-        });
+        }
     }
 
     private void addDeprecated(Kind kind) {
@@ -157,9 +163,8 @@ final class ApiMetrics {
     }
 
     private void count(String request, ToLongFunction<RequestMetrics> count, String metric, String tag, String value) {
-        LongSupplier sum = () -> of(request).mapToLong(count).sum();
-        if (sum.getAsLong() > 0 && registeredMeters.add(request + metric + value)) {
-            group.meter(metric, sum, "request", request, tag, value);
+        if (registeredMeters.add(request + metric + value)) {
+            group.meter(metric, () -> of(request).mapToLong(count).sum(), "request", request, tag, value);
         }
     }
 }
