@@ -122,6 +122,9 @@ final class TopicRecovery {
                 .mapToInt(assignment -> assignment.replicas().size())
                 .min()
                 .orElseThrow();
+        if (stored != null && !isStored) {
+            dropEarlierSettings(present, id);
+        }
         writeSettings(fewest);
         explain(before, after, logs, adoptable);
         Plan.Change change = isStored
@@ -284,6 +287,21 @@ final class TopicRecovery {
                 draft.nodes.remove(StorePaths.partitionState(name, partition));
                 draft.nodes.remove(StorePaths.partition(name, partition));
             }
+        }
+    }
+
+    /** The source has an earlier topic of this name, whose compaction or retention must not meet these records. */
+    private void dropEarlierSettings(Map<String, StoredNode> present, Uuid id) {
+        String path = StorePaths.config(ConfigEntity.topic(name));
+        boolean isPresent = Draft.read(present, StorePaths.topic(name), node -> TopicNode.decode(name, node.data()))
+                .filter(node -> id.equals(node.id()))
+                .isPresent();
+        StoredNode own = isPresent ? present.get(path) : null;
+        if (draft.nodes.remove(path) != null && own == null) {
+            note("the stored settings are those of an earlier topic of this name, and are dropped.");
+        }
+        if (own != null) {
+            draft.put(path, own.data());
         }
     }
 

@@ -166,6 +166,14 @@ class ReconciliationTest {
     }
 
     @Test
+    void aTopicDoesNotInheritTheSettingsOfAnEarlierOneOfItsName() {
+        topic(store, "orders", OTHER_ID, 0, 1);
+        log(1, "orders", 0, 0, 33);
+
+        assertThat(settingsOf(recover(), "orders")).containsOnlyKeys(TopicConfig.UNCONFIRMED);
+    }
+
+    @Test
     void aShorterLogCannotLeadByAnUncleanElection() {
         settings.put("unclean.leader.election.enable", "true");
         log(1, "orders", 0, 0, 1);
