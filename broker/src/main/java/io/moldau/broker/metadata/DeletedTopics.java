@@ -37,7 +37,7 @@ public final class DeletedTopics {
     private boolean watching;
 
     /** The session in which the node is watched; the watch ends with it. */
-    private long sessionId;
+    private long watchEpoch;
 
     /** @param listener receives the wall time of each topic's last deletion, in milliseconds, after each change */
     public DeletedTopics(
@@ -57,14 +57,14 @@ public final class DeletedTopics {
     }
 
     private void ensureWatch() {
-        if (!watching || sessionId != store.sessionId()) {
+        if (!watching || watchEpoch != store.watchEpoch()) {
             watch();
         }
     }
 
     private void watch() {
         watching = true;
-        sessionId = store.sessionId();
+        watchEpoch = store.watchEpoch();
         store.read(DeletedTopicsNode.PATH, this::watch, read -> {
             if (read.isDone()) {
                 listener.accept(decode(read.value()));

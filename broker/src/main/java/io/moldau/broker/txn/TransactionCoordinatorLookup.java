@@ -37,7 +37,7 @@ public final class TransactionCoordinatorLookup {
     /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. Controller loop. */
     private final Set<Integer> watched = new HashSet<>();
 
-    private long sessionId;
+    private long watchEpoch;
 
     /** The registrations read so far. Replaced, never changed. */
     private volatile Map<Integer, BrokerFeatures> brokerFeatures = Map.of();
@@ -60,8 +60,8 @@ public final class TransactionCoordinatorLookup {
 
     /** Watches the registrations of the live brokers; on the controller loop. */
     public void onImage(MetadataImage next) {
-        if (store.sessionId() != sessionId) {
-            sessionId = store.sessionId();
+        if (store.watchEpoch() != watchEpoch) {
+            watchEpoch = store.watchEpoch();
             watched.clear();
             raisedFeatureEpoch = false;
         }

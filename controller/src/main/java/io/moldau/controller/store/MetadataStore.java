@@ -28,6 +28,14 @@ public interface MetadataStore extends StoreReads, AutoCloseable {
     long sessionId();
 
     /**
+     * Changes whenever watches have to be set again. The id of the session does not always: ZooKeeper may continue a
+     * session, without its watches, after an outage.
+     */
+    default long watchEpoch() {
+        return sessionId();
+    }
+
+    /**
      * Commits all of {@code ops} or none, in one transaction. The results are in the order of the operations.
      *
      * @param ops at least one; {@link TransactionSize} bounds what fits into one

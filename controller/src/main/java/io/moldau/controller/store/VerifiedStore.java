@@ -50,7 +50,10 @@ public final class VerifiedStore implements MetadataStore {
     /** Counts the events: the check of an earlier connection is not continued. */
     private int connection;
 
-    /** The session that has a watch on the cluster's id, or 0. */
+    /** Grows with each session that users learn of. */
+    private long watchEpoch = 1;
+
+    /** The {@link #watchEpoch} that has a watch on the cluster's id, or 0. */
     private long watchedIn;
 
     public VerifiedStore(MetadataStore store, Loop loop, Alarms alarms) {
@@ -71,8 +74,8 @@ public final class VerifiedStore implements MetadataStore {
 
     /** A tool that deletes the cluster's nodes leaves the sessions alive. */
     private void watchClusterId() {
-        if (watchedIn != store.sessionId()) {
-            watchedIn = store.sessionId();
+        if (watchedIn != watchEpoch) {
+            watchedIn = watchEpoch;
             store.read(
                     StorePaths.CLUSTER_ID, this::onClusterIdChanged, read -> watchedIn = read.isDone() ? watchedIn : 0);
         }
@@ -174,6 +177,7 @@ public final class VerifiedStore implements MetadataStore {
             withheld = null;
             refusal = null;
             alarms.clear(ALARM);
+            watchEpoch += event instanceof SessionEvent.Established ? 1 : 0;
             release();
             watchClusterId();
             listener.accept(
@@ -251,6 +255,11 @@ public final class VerifiedStore implements MetadataStore {
     @Override
     public long sessionId() {
         return store.sessionId();
+    }
+
+    @Override
+    public long watchEpoch() {
+        return watchEpoch;
     }
 
     @Override

@@ -189,7 +189,7 @@ class NodeCodecsTest {
         for (String data : List.of(
                 "{\"version\":3,\"partitions\":{\"x\":[1]}}",
                 "{\"version\":3,\"partitions\":{\"-1\":[1]}}",
-                "{\"version\":3,\"partitions\":{\"1000000000\":[1]}}",
+                "{\"version\":3,\"partitions\":{\"2147483648\":[1]}}",
                 "{\"version\":3,\"partitions\":{\"0\":[\"a\"]}}",
                 "{\"version\":3,\"partitions\":{\"0\":7}}",
                 "{\"version\":3,\"topic_id\":\"short\",\"partitions\":{}}")) {
