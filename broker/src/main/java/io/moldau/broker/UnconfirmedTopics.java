@@ -12,13 +12,17 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,30 +50,40 @@ final class UnconfirmedTopics {
         configs.onMissing(this::onMissing);
     }
 
-    /** Marks those topics of this broker's logs that the store has, and that pass a test. */
+    /** Marks each topic that has the name of one of this broker's logs: the store may be older than any of them. */
+    void markAll(Runnable done) {
+        mark(logs.logs(), (log, topic) -> true, done);
+    }
+
+    /** Marks the topics of this broker's logs that pass a test, but no later topic that has taken the name of one. */
     void mark(Predicate<ConfigEntity> concerned, Runnable done) {
-        List<String> topics = logs.logs().stream()
-                .map(log -> log.partition().topic())
-                .distinct()
-                .filter(topic -> concerned.test(ConfigEntity.topic(topic)))
-                .sorted()
-                .toList();
-        if (topics.isEmpty()) {
+        mark(
+                logs.logs().stream()
+                        .filter(log -> concerned.test(
+                                ConfigEntity.topic(log.partition().topic())))
+                        .toList(),
+                (log, topic) ->
+                        topic.id() == null || log.topicId() == null || Objects.equals(topic.id(), log.topicId()),
+                done);
+    }
+
+    private void mark(Collection<Log> concerned, BiPredicate<Log, TopicFacts> applies, Runnable done) {
+        if (concerned.isEmpty()) {
             done.run();
             return;
         }
-        facts.read(
-                topics,
-                stored -> Gather.each(
-                        loop,
-                        topics.stream()
-                                .filter(topic -> Objects.requireNonNull(stored.get(topic))
-                                                .node()
-                                        != null)
-                                .map(ConfigEntity::topic)
-                                .toList(),
-                        this::mark,
-                        (List<Boolean> all) -> done.run()));
+        Map<String, List<Log>> byTopic = concerned.stream()
+                .collect(Collectors.groupingBy(log -> log.partition().topic(), TreeMap::new, Collectors.toList()));
+        facts.read(byTopic.keySet(), stored -> {
+            List<ConfigEntity> topics = new ArrayList<>();
+            byTopic.forEach((name, ofTopic) -> {
+                TopicFacts topic = Objects.requireNonNull(stored.get(name));
+                if (topic.node() != null && ofTopic.stream().anyMatch(log -> applies.test(log, topic))) {
+                    topics.add(ConfigEntity.topic(name));
+                }
+            });
+            Gather.each(loop, topics, this::write, (List<Boolean> all) -> done.run());
+        });
     }
 
     /**
@@ -91,17 +105,17 @@ final class UnconfirmedTopics {
                 configs.forget(entity, marked(before));
             } else if (topic.node() != null && !topic.deleting()) {
                 LOG.warn("the metadata store has lost the settings of topic {}: writes them back", entity.name());
-                mark(entity, written -> {});
+                write(entity, written -> {});
             }
         }));
         return log.map(any -> marked(before));
     }
 
-    private void mark(ConfigEntity topic, Consumer<Boolean> done) {
+    private void write(ConfigEntity topic, Consumer<Boolean> done) {
         Map<String, String> known = marked(configs.of(topic));
         new ConfigWriter(store).change(topic, known, UnconfirmedTopics::marked, written -> {
             if (written.error().filter(StoreError::isConnection).isPresent()) {
-                loop.schedule(RETRY_MS, () -> mark(topic, done));
+                loop.schedule(RETRY_MS, () -> write(topic, done));
                 return;
             } else if (!written.isDone()) {
                 LOG.error("topic {} is unconfirmed on this broker only: {}", topic.name(), written);

@@ -165,7 +165,7 @@ final class Witness {
                         + " until moldau recover confirm",
                 clusterId,
                 evidence);
-        logs.markLostWrites(() -> topics.mark(topic -> true, () -> skipProducerIds(() -> done.accept(true))));
+        logs.markLostWrites(() -> topics.markAll(() -> skipProducerIds(() -> done.accept(true))));
     }
 
     private void skipProducerIds(Runnable done) {

@@ -290,6 +290,21 @@ class ProofStoriesTest {
     }
 
     @Test
+    void theLeftoverLogOfADeletedTopicDoesNotHoldItsSuccessor() {
+        startWith(3, 2, Map.of());
+        reassign(1, 3);
+        stop(world.broker(3));
+        reassign(1, 2);
+        world.operator().deleteTopic(TOPIC);
+        world.operator().createTopic(TOPIC, 1, 2, Map.of());
+        awaitOperator();
+
+        startAll();
+
+        assertThat(world.store().settings(TOPIC)).isEmpty();
+    }
+
+    @Test
     void theLogOfALostTopicOutlivesANewOneOfItsName() {
         startWith(1, 1, Map.of());
         write();

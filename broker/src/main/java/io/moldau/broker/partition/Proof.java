@@ -90,7 +90,7 @@ final class Proof {
         long from = Math.max(offset, log.logStartOffset());
         boolean unconfirmed = log.config().isUnconfirmed();
         if (from < log.highWatermark() && (unconfirmed || !log.config().uncleanLeaderElection())) {
-            return "the leader lacks the acknowledged records from offset %d to %d"
+            return "the leader's log does not show the acknowledged records from offset %d to %d"
                     .formatted(from, log.highWatermark() - 1);
         } else if (from < Math.min(uncomparedEnd, log.endOffset()) && unconfirmed) {
             return "the leader lacked the records from offset " + from + " on " + UNCONFIRMED;
