@@ -141,6 +141,7 @@ final class Mistake {
             if (mistake.kind() == DiskMistake.Kind.RESTORED) {
                 make(world);
             }
+            world.storeMistakes().putBack(); // a broker whose directory is emptied would found a cluster in another one
             mistake.correct(world);
         }
 
