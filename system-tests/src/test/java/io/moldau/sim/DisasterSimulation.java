@@ -403,9 +403,21 @@ final class DisasterSimulation implements Run {
                 () -> isLed.getAsBoolean() && world.store().inSync(partition).containsAll(liveReplicas(partition));
         if (!holdsWithin(PATIENCE_MS, isLed)) {
             world.invariants().suspend(partition);
+            if (liveReplicas(partition).size() == 1) {
+                giveUpLostLogs(world.broker(liveReplicas(partition).get(0)));
+            }
             world.operator().electUncleanly(partition);
         }
         await(isInSync, partition + " has a leader, and its replicas are in sync");
+    }
+
+    /** A broker waits for the volume of a directory that was empty, until the operator deletes the file that says so. */
+    private void giveUpLostLogs(SimNode node) {
+        if (node.alarms().isRaised("log-missing")) {
+            node.kill();
+            node.disks().forEach(disk -> disk.remove(".moldau_unfilled"));
+            node.start();
+        }
     }
 
     private List<Integer> liveReplicas(TopicPartition partition) {

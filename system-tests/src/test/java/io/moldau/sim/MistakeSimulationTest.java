@@ -1,7 +1,6 @@
 package io.moldau.sim;
 
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -16,7 +15,6 @@ class MistakeSimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.mistakes", 40);
 
     @Test
-    @Tag("chaos")
     void noMistakeLosesARecord() throws InterruptedException, ExecutionException {
         Seeds.run("MistakeSimulationTest", SEEDS, MistakeSimulationTest::simulation);
     }

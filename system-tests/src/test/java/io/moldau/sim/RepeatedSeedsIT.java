@@ -24,7 +24,7 @@ class RepeatedSeedsIT {
         Path directory = BrokerFixture.freshDirectory("RepeatedSeeds");
         try (JavaProcess first = start(directory.resolve("first.out"));
                 JavaProcess second = start(directory.resolve("second.out"))) {
-            assertThat(runsOf(first)).hasSize(SEEDS).containsExactlyElementsOf(runsOf(second));
+            assertThat(runsOf(first)).hasSize(2 * SEEDS).containsExactlyElementsOf(runsOf(second));
         }
     }
 
@@ -43,8 +43,8 @@ class RepeatedSeedsIT {
     }
 
     public static void main(String[] args) {
-        for (int seed = 1; seed <= SEEDS; seed++) {
-            Simulation simulation = SimulationTest.simulation(seed);
+        for (int seed = 1; seed <= 2 * SEEDS; seed++) {
+            Run simulation = seed <= SEEDS ? SimulationTest.simulation(seed) : MistakeSimulationTest.simulation(seed);
             simulation.run();
             System.out.println(
                     PREFIX + seed + ": " + simulation.world().timeline().steps());
