@@ -60,9 +60,6 @@ public final class DiskMistakes {
     private void change(int broker, SimDisk disk, String path, String what, Runnable change) {
         world.timeline().note(disk.name() + "/" + path + " " + what);
         excuse(broker, disk, path);
-        if (path.endsWith(".log")) {
-            world.invariants().expectDamage();
-        }
         if (world.broker(broker).hasPower()) {
             world.records().whileRemoving(change);
         } else {
@@ -80,6 +77,9 @@ public final class DiskMistakes {
             if (holdsRecords && disk.exists(directory)) {
                 if (!world.lostWrites().hasComplete(partition, broker)) {
                     world.invariants().suspend(partition);
+                }
+                if (path.endsWith(".log")) {
+                    world.invariants().suspendIfDamaged(partition);
                 }
                 world.lostWrites().onLoss(broker, partition);
             }

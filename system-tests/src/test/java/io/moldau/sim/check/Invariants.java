@@ -73,6 +73,7 @@ public final class Invariants {
     /** Partitions of which a fault has removed the last copy that replication relies on. */
     private final Set<TopicPartition> suspended = new HashSet<>();
 
+    private final Set<TopicPartition> mayBeDamaged = new HashSet<>();
     private boolean damageExpected;
     private boolean storeIgnored;
     private boolean allSuspended;
@@ -92,6 +93,14 @@ public final class Invariants {
     /** Lets replicas have offsets in quarantine: such a replica is checked again after its repair. */
     public void expectDamage() {
         damageExpected = true;
+    }
+
+    /**
+     * Ends the checks of a partition once a replica has offsets in quarantine: its log cannot be compared then, although
+     * it may lead and commit.
+     */
+    public void suspendIfDamaged(TopicPartition partition) {
+        mayBeDamaged.add(partition);
     }
 
     /** Leaves the store unread while another one is in its place; all rules go on from what it last had. */
@@ -260,7 +269,10 @@ public final class Invariants {
             }
             List<OffsetRange> damaged = partition.log().integrity().quarantine().damaged();
             if (!damaged.isEmpty()) {
-                if (damageExpected) {
+                if (mayBeDamaged.contains(partition.id())) {
+                    suspend(partition.id());
+                    return;
+                } else if (damageExpected) {
                     return;
                 }
                 throw Rule.NO_FALSE_DAMAGE.broken(
