@@ -101,10 +101,14 @@ interface Disaster {
             return mistake.shortensLogs();
         }
 
-        /** After a power cut the controller compares the logs that it is shown, and waits for no directory. */
+        /**
+         * After a power cut the controller compares the logs that it is shown, and waits for no directory. A killed
+         * broker's whole directory agrees with itself and with the store, unless the cluster has changed since the copy.
+         */
         @Override
         public boolean leavesEvidence(Halt halt) {
-            return halt != Halt.POWER_CUT || mistake.kind() != DiskMistake.Kind.FORGOTTEN;
+            return !(halt == Halt.POWER_CUT && mistake.kind() == DiskMistake.Kind.FORGOTTEN)
+                    && !(halt == Halt.KILL && mistake.restoresLogDirectory());
         }
     }
 

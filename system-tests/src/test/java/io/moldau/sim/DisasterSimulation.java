@@ -264,6 +264,9 @@ final class DisasterSimulation implements Run {
         long creation = world.store().creationOf(TOPIC);
         disasters.forEach(disaster -> disaster.strike(world));
         boolean isKnowable = disasters.size() == 1 && disasters.get(0).leavesEvidence(halt);
+        if (!disasters.stream().allMatch(disaster -> disaster.leavesEvidence(halt))) {
+            partitions().forEach(world.invariants()::suspend);
+        }
         if (isKnowable
                 && creation == world.store().creationOf(TOPIC)
                 && !world.store().isDeleting(TOPIC)) {

@@ -68,6 +68,10 @@ final class DiskMistake {
         return kind;
     }
 
+    boolean restoresLogDirectory() {
+        return kind == Kind.RESTORED && target == Target.LOG_DIRECTORY;
+    }
+
     /** Whether it may leave a log in place that lacks its end. */
     boolean shortensLogs() {
         return kind == Kind.RESTORED || (kind == Kind.CLONED ? target == Target.PARTITION : target == Target.FILE);
