@@ -290,7 +290,7 @@ final class DisasterSimulation implements Run {
         world.records().requireOnDisk();
         survivors.forEach((partition, records) -> {
             int leader = world.store().leader(partition);
-            if (leader >= 0) {
+            if (liveReplicas(partition).contains(leader)) {
                 records.requireServed(partition, world.broker(leader).disks());
             }
         });
