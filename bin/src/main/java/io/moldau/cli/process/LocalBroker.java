@@ -218,7 +218,8 @@ final class LocalBroker implements RunningBroker {
                         + " is neither in " + EmbeddedDirectory.inside(Path.of(logs)) + " nor in " + logs
                         + "-zookeeper. If the cluster has a ZooKeeper or a quorum of its own, set zookeeper.connect or"
                         + " quorum.voters. Otherwise bring that directory back; if it is lost, moldau recover rebuilds"
-                        + " the metadata from the logs");
+                        + " the metadata from the logs. It takes the broker's properties; for moldau dev, a file with the line log.dirs="
+                        + String.join(",", logDirectories));
             }
         }
     }

@@ -1,5 +1,8 @@
 package io.moldau.cli.recover;
 
+import java.util.Set;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -81,6 +84,7 @@ final class StoppedBroker implements AutoCloseable {
                 warnings.accept(file + ": there is no directory " + disk.name() + "; it counts as lost");
             }
         }
+        requireAllDirectories(existing);
         BrokerInventory inventory;
         try {
             inventory = Inventories.take(existing, config.brokerId(), nowMs);
@@ -94,6 +98,23 @@ final class StoppedBroker implements AutoCloseable {
         } catch (IOException e) {
             warnings.accept(file + ": " + e.getMessage() + "; this log of the quorum is not used");
             return inventory;
+        }
+    }
+
+    /** Without a directory the plan would lack the partitions that only it has, and nothing would show it. */
+    private void requireAllDirectories(List<Disk> existing) throws IOException {
+        List<DirectoriesFile> files = new ArrayList<>();
+        for (Disk disk : existing) {
+            try {
+                Optional.ofNullable(DirectoriesFile.read(disk)).ifPresent(files::add);
+            } catch (MalformedFileException e) {
+                throw new Failure(disk.name() + "/" + e.getMessage(), e);
+            }
+        }
+        Set<String> absent = DirectoriesFile.absent(files, existing.stream().map(Disk::name).toList());
+        if (!absent.isEmpty()) {
+            throw new Failure("%s: this broker has also used %s. Mount it and list it in log.dirs; if it is lost for good, delete %s in the other log directories"
+                    .formatted(file, String.join(", ", absent), DirectoriesFile.NAME));
         }
     }
 

@@ -135,7 +135,7 @@ final class ZooKeeperTree implements StoppedStore {
             return store;
         }
         int timeoutMs = Math.max(SESSION_TIMEOUT_MS, config.zooKeeper().connectionTimeoutMs());
-        MetadataStore connecting = new ZkMetadataStore(loop, ensemble(), SESSION_TIMEOUT_MS, timeoutMs);
+        MetadataStore connecting = new ZkMetadataStore(loop, ensemble(), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         store = connecting;
         this.<Boolean>ask(done -> {
             loop.schedule(

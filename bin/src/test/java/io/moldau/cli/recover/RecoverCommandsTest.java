@@ -2,6 +2,7 @@ package io.moldau.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.SegmentDescription;
 import io.moldau.broker.log.checkpoint.MetaProperties;
@@ -87,6 +88,15 @@ class RecoverCommandsTest {
         assertThat(moldau("recover", broker, "--execute")).as(console.err()).isZero();
         assertThat(moldau("recover", broker, "--execute")).isZero();
         assertThat(console.out()).contains("nothing to do");
+    }
+
+    @Test
+    void aLogDirectoryThatIsLeftOutIsNamed() throws IOException {
+        Path broker = broker(1, "ours", "");
+        new DirectoriesFile(logs(1).toString(), List.of("/mnt/second")).write(FileDisk.at(logs(1)));
+
+        assertThat(moldau("recover", broker, "--execute")).isOne();
+        assertThat(console.err()).contains("has also used /mnt/second");
     }
 
     @Test

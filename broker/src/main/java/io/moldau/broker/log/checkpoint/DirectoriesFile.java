@@ -1,5 +1,8 @@
 package io.moldau.broker.log.checkpoint;
 
+import java.util.Collection;
+import java.util.TreeSet;
+import java.util.Set;
 import io.moldau.broker.log.disk.Disk;
 import java.io.IOException;
 import java.util.List;
@@ -20,6 +23,15 @@ public record DirectoriesFile(String self, List<String> others) {
     public static @Nullable DirectoriesFile read(Disk disk) throws IOException, MalformedFileException {
         PropertiesFile file = PropertiesFile.read(disk, NAME);
         return file == null ? null : new DirectoriesFile(file.text("self"), file.list("other"));
+    }
+
+    /** The directories that these files name, and that are neither among the present ones nor the files' own. */
+    public static Set<String> absent(Collection<DirectoriesFile> files, List<String> present) {
+        Set<String> absent = new TreeSet<>();
+        files.forEach(file -> absent.addAll(file.others()));
+        files.forEach(file -> absent.remove(file.self()));
+        present.forEach(absent::remove);
+        return absent;
     }
 
     /** Replaces the file; durable on return. */

@@ -40,17 +40,14 @@ final class MissingDirectories {
     /** Compares what the directories remember with {@code log.dirs}, and brings their files up to date. Blocks. */
     static MissingDirectories find(List<Disk> disks, List<LogDir> claimed) {
         Map<LogDir, DirectoriesFile> files = new HashMap<>();
-        Set<String> missing = new TreeSet<>();
         for (LogDir dir : claimed) {
             DirectoriesFile file = read(dir);
             if (file != null) {
                 files.put(dir, file);
-                missing.addAll(file.others());
             }
         }
         List<String> configured = disks.stream().map(Disk::name).toList();
-        configured.forEach(missing::remove);
-        files.values().forEach(file -> missing.remove(file.self()));
+        Set<String> missing = DirectoriesFile.absent(files.values(), configured);
         var found = new MissingDirectories(configured, List.copyOf(missing));
         claimed.forEach(dir -> found.write(dir, found.missing, files.get(dir)));
         if (!missing.isEmpty()) {
