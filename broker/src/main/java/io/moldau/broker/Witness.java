@@ -8,6 +8,7 @@ import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlocks;
+import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
@@ -38,6 +39,9 @@ final class Witness {
 
     private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
     private static final long RETRY_MS = 1_000;
+
+    /** The node is created again at this version, because a migration writes a node once for each version. */
+    private static final int MAX_VERSION = 10;
 
     private final int brokerId;
     private final String clusterId;
@@ -219,8 +223,13 @@ final class Witness {
 
     /** Checks the version, or a write of an abandoned session could arrive late and lower the count. */
     private void writeNode() {
+        String path = WitnessNode.path(brokerId);
+        byte[] data = WitnessNode.encode(next);
         if (version.isPresent()) {
-            commit(StoreOp.set(WitnessNode.path(brokerId), WitnessNode.encode(next), version.get()));
+            commit(
+                    version.get() < MAX_VERSION
+                            ? List.of(StoreOp.set(path, data, version.get()))
+                            : List.of(new StoreOp.Delete(path, version.get()), StoreOp.create(path, data)));
             return;
         }
         readNode(() -> {
@@ -229,23 +238,23 @@ final class Witness {
             } else {
                 StoreLayout.create(
                         store,
-                        List.of(WitnessNode.PARENT),
-                        parent -> commit(StoreOp.create(WitnessNode.path(brokerId), WitnessNode.encode(next))));
+                        List.of(RulesNode.PARENT, WitnessNode.PARENT),
+                        parent -> commit(List.of(StoreOp.create(path, WitnessNode.encode(next)))));
             }
         });
     }
 
-    private void commit(StoreOp write) {
+    private void commit(List<StoreOp> ops) {
         if (!counting) {
             return;
         }
-        store.commit(List.of(write), written -> {
+        store.commit(ops, written -> {
             if (!written.isDone()) {
                 version = Optional.empty();
                 later(written, this::writeNode);
                 return;
             }
-            version = Optional.of(written.value().get(0).version());
+            version = Optional.of(written.value().get(ops.size() - 1).version());
             stored = next++;
             writeFiles(() -> {
                 writing = false;

@@ -1,8 +1,7 @@
 package io.moldau.cli.recover;
 
-import java.util.Set;
-import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.DirectoriesFile;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The log directories of a broker on this machine. The broker cannot start until this is closed. */
@@ -111,10 +111,12 @@ final class StoppedBroker implements AutoCloseable {
                 throw new Failure(disk.name() + "/" + e.getMessage(), e);
             }
         }
-        Set<String> absent = DirectoriesFile.absent(files, existing.stream().map(Disk::name).toList());
+        Set<String> absent =
+                DirectoriesFile.absent(files, existing.stream().map(Disk::name).toList());
         if (!absent.isEmpty()) {
-            throw new Failure("%s: this broker has also used %s. Mount it and list it in log.dirs; if it is lost for good, delete %s in the other log directories"
-                    .formatted(file, String.join(", ", absent), DirectoriesFile.NAME));
+            throw new Failure(
+                    "%s: this broker has also used %s. Mount it and list it in log.dirs; if it is lost for good, delete %s in the other log directories"
+                            .formatted(file, String.join(", ", absent), DirectoriesFile.NAME));
         }
     }
 

@@ -2,9 +2,9 @@ package io.moldau.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.SegmentDescription;
+import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.disk.DirectoryLock;

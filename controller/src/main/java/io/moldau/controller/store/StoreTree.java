@@ -30,12 +30,7 @@ public final class StoreTree {
     public static final List<String> ROOTS = Stream.of(
                     StorePaths.PERSISTENT,
                     AclNode.layout(),
-                    List.of(
-                            StorePaths.CONTROLLER_EPOCH,
-                            StorePaths.TOKEN_ROOT,
-                            "/feature",
-                            "/moldau",
-                            WitnessNode.PARENT))
+                    List.of(StorePaths.CONTROLLER_EPOCH, StorePaths.TOKEN_ROOT, "/feature", "/moldau"))
             .flatMap(List::stream)
             .filter(path -> parentOf(path).isEmpty() && !path.equals(parentOf(StorePaths.CLUSTER_ID)))
             .distinct()

@@ -3,13 +3,13 @@ package io.moldau.controller.store;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * {@code /moldau_witness/<broker id>}: how many changes of the cluster a broker has counted. Only that broker writes
+ * {@code /moldau/witness/<broker id>}: how many changes of the cluster a broker has counted. Only that broker writes
  * the node, so the count of a restored store stays below the one on the broker's disks. Kafka ignores it.
  */
 public final class WitnessNode {
 
-    /** The parent of all brokers' nodes. */
-    public static final String PARENT = "/moldau_witness";
+    /** The parent of all brokers' nodes. A migration by any release copies what lies below {@code /moldau}. */
+    public static final String PARENT = RulesNode.PARENT + "/witness";
 
     private WitnessNode() {}
 

@@ -78,7 +78,12 @@ class SecuredZooKeeperIT {
                 expected.remove("/feature"); // only Kafka's controller writes it
                 assertThat(expected.get("/delegation_token/tokens/*"))
                         .containsExactly("sasl:kafka:cdrwa", "x509:CN=brokers:cdrwa");
-                assertThat(zooKeeper.acls("/moldau")).containsExactlyInAnyOrderEntriesOf(expected);
+                Map<String, Set<String>> found = zooKeeper.acls("/moldau");
+                // Moldau's own nodes are protected like Kafka's.
+                found.keySet().stream()
+                        .filter(path -> path.startsWith("/moldau"))
+                        .forEach(path -> expected.put(path, expected.get("/controller_epoch")));
+                assertThat(found).containsExactlyInAnyOrderEntriesOf(expected);
                 System.out.println(expected.size() + " nodes have the same ACLs");
             }
             try (BrokerProcess joined = withScram(zooKeeper.broker(MOLDAU, "/kafka"), ours)

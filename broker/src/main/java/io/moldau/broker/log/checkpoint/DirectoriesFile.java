@@ -1,12 +1,12 @@
 package io.moldau.broker.log.checkpoint;
 
-import java.util.Collection;
-import java.util.TreeSet;
-import java.util.Set;
 import io.moldau.broker.log.disk.Disk;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
