@@ -82,6 +82,12 @@ final class UnconfirmedTopics {
                     topics.add(ConfigEntity.topic(name));
                 }
             });
+            if (!topics.isEmpty()) {
+                LOG.warn(
+                        "marks {} topics as unconfirmed, such as {}: their settings may be lost or out of date",
+                        topics.size(),
+                        topics.get(topics.size() - 1).name());
+            }
             Gather.each(loop, topics, this::write, (List<Boolean> all) -> done.run());
         });
     }
