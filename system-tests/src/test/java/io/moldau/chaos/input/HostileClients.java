@@ -74,7 +74,9 @@ final class HostileClients {
         Transport transport = new NettyTransport(loops, new BackgroundThreads("resolver", 1, CLIENTS));
         List<HostileClient> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new HostileClient("127.0.0.1", port, loop, transport, new Random(seed + i)).pausing(PAUSE_MS));
+            clients.add(new HostileClient("127.0.0.1", port, loop, transport, new Random(seed + i))
+                    .pausing(PAUSE_MS)
+                    .rehearsed());
         }
         System.out.println(BEGUN);
         clients.forEach(HostileClient::start);

@@ -64,6 +64,23 @@ public final class HostileClient {
         return this;
     }
 
+    /**
+     * Builds a request of each API and version, and sends none: the first of each costs the client many times as much
+     * as later ones, on cores that it shares with the broker. Before {@link #start}.
+     */
+    public HostileClient rehearsed() {
+        for (ApiKey api : ApiKey.values()) {
+            for (int version = api.lowestVersion(); version <= api.highestVersion(); version++) {
+                try {
+                    requests.next(api, version);
+                } catch (IllegalArgumentException e) {
+                    break; // a port beyond 16 bits, in an API that no broker offers
+                }
+            }
+        }
+        return this;
+    }
+
     public HostileClient start() {
         loop.execute(() -> new Attempt().begin());
         return this;
