@@ -1,5 +1,6 @@
 package io.moldau.cli.recover;
 
+import java.nio.file.Files;
 import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.disk.DirectoryLock;
@@ -53,6 +54,9 @@ final class StoppedBroker implements AutoCloseable {
 
     private void lock(Disk disk) throws IOException {
         disks.add(disk);
+        if (!Files.isWritable(Path.of(disk.name()))) {
+            return; // a failed disk is often mounted read-only, and no broker can run on it
+        }
         if (disk.exists(LOCK)) {
             locks.add(disk.lock(LOCK));
         }

@@ -128,7 +128,12 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                     isPrivate ? "this user" : "every user of this machine");
             return started;
         } catch (Exception e) {
-            throw new IOException("embedded ZooKeeper cannot start on " + HOST + ":" + port + " in " + directory, e);
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            throw new IOException(
+                    "embedded ZooKeeper cannot start on " + HOST + ":" + port + " in " + directory + ": " + cause.getMessage(), e);
         }
     }
 
