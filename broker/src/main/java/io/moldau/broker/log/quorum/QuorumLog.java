@@ -37,7 +37,9 @@ public final class QuorumLog implements RaftStorage {
     /** The lock of the file's directory; the log store takes its own only later. */
     public static final String LOCK_NAME = ".quorum.lock";
 
-    private static final String FORMER_PREFIX = NAME + ".former-";
+    /** Not with a dash: the number after it would look like that of a partition. */
+    private static final String FORMER_PREFIX = NAME + ".former.";
+
     private static final int COPY_BYTES = 64 * 1024;
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLog.class);
     private static final String TEMPORARY_NAME = NAME + WholeFile.TEMPORARY;

@@ -56,14 +56,14 @@ class QuorumFilesTest {
         byte[] bytes = Files.readAllBytes(directory.resolve(QuorumLog.NAME));
         QuorumImage former = image(disk);
 
-        assertThat(found(disk, 1_000)).contains("quorum.log.former-1");
+        assertThat(found(disk, 1_000)).contains("quorum.log.former.1");
 
         assertThat(image(disk).foundedMs()).isGreaterThan(former.foundedMs());
         assertThat(image(disk).czxid()).isGreaterThan(former.czxid());
         Files.write(directory.resolve(QuorumLog.NAME), new byte[] {1, 2});
-        assertThat(found(disk, 3_000)).contains("quorum.log.former-2");
-        assertThat(directory.resolve("quorum.log.former-1")).hasBinaryContent(bytes);
-        assertThat(directory.resolve("quorum.log.former-2")).hasBinaryContent(new byte[] {1, 2});
+        assertThat(found(disk, 3_000)).contains("quorum.log.former.2");
+        assertThat(directory.resolve("quorum.log.former.1")).hasBinaryContent(bytes);
+        assertThat(directory.resolve("quorum.log.former.2")).hasBinaryContent(new byte[] {1, 2});
     }
 
     @Test
@@ -90,7 +90,7 @@ class QuorumFilesTest {
             disk.heal();
             disk.crash(new SplittableRandom(steps));
 
-            assertThat(image(disk).foundedMs() == 1_000 || disk.exists("quorum.log.former-1"))
+            assertThat(image(disk).foundedMs() == 1_000 || disk.exists("quorum.log.former.1"))
                     .isTrue();
         }
     }
