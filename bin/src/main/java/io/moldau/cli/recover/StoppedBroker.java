@@ -1,6 +1,5 @@
 package io.moldau.cli.recover;
 
-import java.nio.file.Files;
 import io.moldau.broker.log.checkpoint.DirectoriesFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.disk.DirectoryLock;
@@ -16,6 +15,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.protocol.message.BrokerInventory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -36,6 +36,9 @@ public final class MetadataCache {
     /** The highest epoch of any controller whose request was applied. */
     private int controllerEpoch;
 
+    /** The number of that controller's latest UpdateMetadata request; 0 if it numbers none, like Kafka's. */
+    private long sequence;
+
     public MetadataCache(Loop loop) {
         this.loop = loop;
         this.waiters = new ImageWaiters(loop);
@@ -118,7 +121,10 @@ public final class MetadataCache {
         } else if (senderEpoch < controllerEpoch) {
             return ErrorCode.STALE_CONTROLLER_EPOCH;
         }
-        controllerEpoch = senderEpoch;
+        if (senderEpoch > controllerEpoch) {
+            controllerEpoch = senderEpoch;
+            sequence = 0;
+        }
         return ErrorCode.NONE;
     }
 
@@ -135,7 +141,10 @@ public final class MetadataCache {
     /** Applies a controller's UpdateMetadata request. */
     public UpdateMetadataResponse apply(UpdateMetadataRequest request) {
         ErrorCode error = check(request.controllerEpoch(), request.brokerEpoch());
-        if (error == ErrorCode.NONE) {
+        if (error == ErrorCode.NONE && request.sequence() != 0 && request.sequence() < sequence) {
+            error = ErrorCode.STALE_CONTROLLER_EPOCH;
+        } else if (error == ErrorCode.NONE) {
+            sequence = request.sequence();
             MetadataImage before = image;
             MetadataImage next = complete(before.with(request), request);
             image = next;

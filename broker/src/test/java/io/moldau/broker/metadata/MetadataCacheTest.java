@@ -45,6 +45,25 @@ class MetadataCacheTest {
         return ErrorCode.of(error[0]);
     }
 
+    private void applyNumbered(int epoch, long sequence, int liveBroker) {
+        loop.call(() -> cache.apply(UpdateMetadataRequest.builder()
+                .controllerEpoch(epoch)
+                .sequence(sequence)
+                .liveBrokers(
+                        List.of(UpdateMetadataBroker.builder().id(liveBroker).build()))
+                .build()));
+    }
+
+    @Test
+    void aLateRequestOfTheSameControllerDoesNotSetTheLiveBrokersBack() {
+        applyNumbered(1, 8, 3);
+        applyNumbered(1, 7, 2);
+        assertThat(cache.image().brokers()).containsOnlyKeys(3);
+
+        applyNumbered(2, 1, 2);
+        assertThat(cache.image().brokers()).containsOnlyKeys(2);
+    }
+
     private static UpdateMetadataTopicState topic(Uuid id, int leader, int... partitions) {
         return UpdateMetadataTopicState.builder()
                 .topicName("t")

@@ -10,6 +10,7 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeLogEndsResponse;
 import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaResponse;
+import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import java.util.Collection;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class Publisher {
     private final BrokerChannel channel;
     private final String brokerListener;
     private Listener listener = NONE;
+    private long sequence;
 
     /** Receives, on the controller's loop, answers of brokers and refused connections. */
     public interface Listener {
@@ -65,8 +67,28 @@ public final class Publisher {
     public void publish(ClusterImage image, ClusterDelta delta) {
         channel.connect(image.brokers().values(), listener::onRefused);
         for (BrokerUpdates.Message message : BrokerUpdates.of(image, delta, brokerListener)) {
-            channel.send(message.broker().id(), message.request(), response -> onResponse(message.broker(), response));
+            channel.send(
+                    message.broker().id(),
+                    numbered(message.request()),
+                    response -> onResponse(message.broker(), response));
         }
+    }
+
+    /**
+     * A copy of UpdateMetadata on a connection that was given up may arrive after its successors, and its list of live
+     * brokers has no epoch. Kafka's brokers skip the field.
+     */
+    private ApiMessage numbered(ApiMessage request) {
+        return request instanceof UpdateMetadataRequest update
+                ? UpdateMetadataRequest.builder()
+                        .controllerId(update.controllerId())
+                        .controllerEpoch(update.controllerEpoch())
+                        .brokerEpoch(update.brokerEpoch())
+                        .topicStates(update.topicStates())
+                        .liveBrokers(update.liveBrokers())
+                        .sequence(++sequence)
+                        .build()
+                : request;
     }
 
     /** Sends nothing more; requests that wait are dropped, because the next controller sends the whole state. */

@@ -161,6 +161,7 @@ final class RequestMerge {
                 .brokerEpoch(last.brokerEpoch())
                 .topicStates(topics)
                 .liveBrokers(last.liveBrokers())
+                .sequence(last.sequence())
                 .build();
     }
 

@@ -133,7 +133,9 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                 cause = cause.getCause();
             }
             throw new IOException(
-                    "embedded ZooKeeper cannot start on " + HOST + ":" + port + " in " + directory + ": " + cause.getMessage(), e);
+                    "embedded ZooKeeper cannot start on " + HOST + ":" + port + " in " + directory + ": "
+                            + cause.getMessage(),
+                    e);
         }
     }
 
