@@ -9,6 +9,8 @@ import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.protocol.message.BrokerInventory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,11 +22,16 @@ import java.util.TreeMap;
 /** The most recent log of a quorum in the inventories, and the broker on this machine that forms the next quorum. */
 final class StoppedQuorum implements StoppedStore {
 
+    private static final int CONNECT_TIMEOUT_MS = 3_000;
+
     private final StoppedBroker founder;
     private final long nowMs;
     private final SortedMap<Integer, QuorumImage> logs = new TreeMap<>();
 
-    /** @param local at least one */
+    /**
+     * @param local at least one
+     * @throws Failure if another voter runs
+     */
     StoppedQuorum(List<StoppedBroker> local, List<BrokerInventory> inventories, long nowMs) {
         this.founder = local.stream()
                 .filter(broker -> broker.config()
@@ -35,9 +42,27 @@ final class StoppedQuorum implements StoppedStore {
                 .orElseThrow(() -> new Failure("no properties file is that of a broker in quorum.voters: run this on"
                         + " the machine of a voter, which gets the new " + QuorumLog.NAME));
         this.nowMs = nowMs;
+        founder.config().quorum().voters().forEach((id, address) -> {
+            // The locks of their directories show that the local ones are stopped.
+            if (local.stream().noneMatch(broker -> broker.config().brokerId() == id)) {
+                requireStopped(id, address);
+            }
+        });
         for (BrokerInventory inventory : inventories) {
             Inventories.quorumLogOf(inventory).ifPresent(log -> logs.put(inventory.brokerId(), log));
         }
+    }
+
+    /** A running voter would give up its log for the new quorum's, however old that is. */
+    private static void requireStopped(int id, HostPort address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
+        } catch (IOException stoppedOrGone) {
+            return;
+        }
+        throw new Failure(
+                "voter " + id + " accepts connections at " + address + ": stop all brokers first. A quorum"
+                        + " that has its majority needs no recovery; moldau quorum add makes a broker with a new disk vote again");
     }
 
     private Optional<Map.Entry<Integer, QuorumImage>> mostRecent() {

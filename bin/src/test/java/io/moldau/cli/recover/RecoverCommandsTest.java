@@ -23,6 +23,8 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.MetadataBackup;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RecoverCommandsTest {
 
-    private static final String VOTERS = "quorum.voters=1@127.0.0.1:9091,2@127.0.0.1:9092";
+    /** The command tries to connect to the second voter; port 1 refuses. */
+    private static final String VOTERS = "quorum.voters=1@127.0.0.1:9091,2@127.0.0.1:1";
 
     @TempDir
     private Path directory;
@@ -97,6 +100,17 @@ class RecoverCommandsTest {
 
         assertThat(moldau("recover", broker, "--execute")).isOne();
         assertThat(console.err()).contains("has also used /mnt/second");
+    }
+
+    @Test
+    void noQuorumIsFormedBesideARunningVoter() throws IOException {
+        try (ServerSocket voter = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
+            Path first = broker(1, "ours", "quorum.voters=1@127.0.0.1:9091,2@127.0.0.1:" + voter.getLocalPort());
+
+            assertThat(moldau("recover", first, "--execute", "--allow-missing")).isOne();
+        }
+        assertThat(console.err()).contains("voter 2 accepts connections");
+        assertThat(logs(1).resolve(QuorumLog.NAME)).doesNotExist();
     }
 
     @Test
