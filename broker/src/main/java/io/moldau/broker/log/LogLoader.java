@@ -102,7 +102,7 @@ public final class LogLoader {
             check(context, config, segments, epochs, quarantine, lastRun);
         }
         long startOffset = startOffset(context, config, segments);
-        if (segments.active().endOffset() < knownEnd(context, clean)) {
+        if (segments.active().endOffset() < knownEnd(context, lastRun)) {
             markLostWrites(context);
         }
         if (epochsLost) {
@@ -255,6 +255,8 @@ public final class LogLoader {
                         && next != null
                         && next.baseOffset() > cleanedOffset) {
                     corruptTail = lostTail(segment, next);
+                } else if (corruptTail == null && !foundGap && !mayHaveGaps && next != null) {
+                    noteShortSegment(segment, next, quarantine);
                 }
                 if (corruptTail != null) {
                     LOG.warn("{} in {}: {}", context.partition(), context.dir(), corruptTail);
@@ -281,6 +283,14 @@ public final class LogLoader {
                     recovered,
                     recoveryPoint,
                     segments.active().endOffset());
+        }
+    }
+
+    /** A kill shortens no sealed segment, and recovery has just rebuilt the index that would have shown the damage. */
+    private static void noteShortSegment(Segment segment, Segment next, Quarantine quarantine) {
+        var gap = new OffsetRange(Math.min(segment.endOffset(), next.baseOffset()), next.baseOffset());
+        if (!quarantine.isAcceptedGap(gap)) {
+            quarantine.addMissing(gap);
         }
     }
 
@@ -312,10 +322,10 @@ public final class LogLoader {
      * An offset that the log had reached for certain. After a clean shutdown that is its end; a high watermark may be
      * old.
      */
-    private static long knownEnd(LogContext context, boolean clean) {
-        return clean
-                ? context.dir().recoveryPoints().get(context.partition(), 0)
-                : context.dir().highWatermarks().get(context.partition(), 0);
+    private static long knownEnd(LogContext context, LastShutdown lastRun) {
+        long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
+        long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
+        return lastRun == LastShutdown.CLEAN ? recoveryPoint : Math.max(recoveryPoint, highWatermark);
     }
 
     private static void markLostWrites(LogContext context) throws IOException {
