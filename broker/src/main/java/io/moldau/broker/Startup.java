@@ -122,6 +122,7 @@ final class Startup {
     }
 
     private CompletableFuture<Broker> identify(String clusterId) {
+        store.expect(clusterId);
         return StartupSteps.inBackground(
                         ports.background(),
                         ports.controllerLoop(),

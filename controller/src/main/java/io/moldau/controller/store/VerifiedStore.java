@@ -28,7 +28,8 @@ public final class VerifiedStore implements MetadataStore {
             "Give the store its data back, or correct its address; the broker then joins by itself. If the data is lost,"
                     + " stop the brokers and run moldau recover.";
 
-    private record Expected(String clusterId, int brokerId, LongSupplier count) {}
+    /** @param witness the path of this broker's witness */
+    private record Expected(String clusterId, String witness, LongSupplier count) {}
 
     private record Mismatch(String problem, String remedy) {}
 
@@ -62,13 +63,18 @@ public final class VerifiedStore implements MetadataStore {
         this.alarms = alarms;
     }
 
+    /** Checks the cluster's id on each later connection; to be called on the connection that has shown it. */
+    public void expect(String clusterId) {
+        expect(clusterId, -1, () -> 0);
+    }
+
     /**
-     * Checks each later connection.
+     * Checks the cluster's id and the broker's witness on each later connection.
      *
      * @param count returns the highest count that this broker has seen in its {@link WitnessNode}
      */
     public void expect(String clusterId, int brokerId, LongSupplier count) {
-        expected = new Expected(clusterId, brokerId, count);
+        expected = new Expected(clusterId, WitnessNode.path(brokerId), count);
         watchClusterId();
     }
 
@@ -135,7 +141,6 @@ public final class VerifiedStore implements MetadataStore {
 
     private void check(Expected own, int current) {
         long count = own.count().getAsLong();
-        String witness = WitnessNode.path(own.brokerId());
         // A server of an ensemble may lag behind. A transaction makes it catch up, also one that fails.
         store.commit(List.of(new StoreOp.Check(StorePaths.CLUSTER_ID, StoreOp.ANY_VERSION)), synced -> {
             if (synced.error().filter(StoreError::isConnection).isPresent()) {
@@ -144,7 +149,7 @@ public final class VerifiedStore implements MetadataStore {
             }
             BulkRead.nodes(
                     store,
-                    List.of(StorePaths.CLUSTER_ID, witness),
+                    List.of(StorePaths.CLUSTER_ID, own.witness()),
                     read -> onChecked(own, current, read.map(nodes -> mismatch(own, count, nodes))));
         });
     }
@@ -159,7 +164,7 @@ public final class VerifiedStore implements MetadataStore {
             return Optional.of(new Mismatch(
                     "the metadata store has the cluster " + found + " in place of " + own.clusterId(), RECOVER));
         }
-        StoredNode witness = nodes.get(WitnessNode.path(own.brokerId()));
+        StoredNode witness = nodes.get(own.witness());
         return (witness == null ? 0 : WitnessNode.decode(witness.data())) >= count
                 ? Optional.empty()
                 : Optional.of(new Mismatch(
