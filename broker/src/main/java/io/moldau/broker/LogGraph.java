@@ -71,7 +71,7 @@ final class LogGraph {
         this.replicas = new Replicas(
                 store,
                 partitions,
-                new TopicConfigReads(feed, topics),
+                new TopicConfigReads(feed, topics, unconfirmed),
                 topics::of,
                 facts,
                 witness::onLogAhead,

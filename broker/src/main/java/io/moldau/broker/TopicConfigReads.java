@@ -20,11 +20,13 @@ final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>
 
     private final ConfigFeed feed;
     private final TopicConfigs configs;
+    private final UnconfirmedTopics unconfirmed;
 
     /** The callbacks that wait for the settings of each topic; at most as many as partitions that are being created. */
     private final Map<String, List<Consumer<TopicConfig>>> waiting = new HashMap<>();
 
-    TopicConfigReads(ConfigFeed feed, TopicConfigs configs) {
+    TopicConfigReads(ConfigFeed feed, TopicConfigs configs, UnconfirmedTopics unconfirmed) {
+        this.unconfirmed = unconfirmed;
         this.feed = feed;
         this.configs = configs;
     }
@@ -37,12 +39,12 @@ final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>
             return;
         }
         waiting.put(topic, new ArrayList<>(List.of(read)));
-        feed.refresh(ConfigEntity.topic(topic), () -> {
+        feed.refresh(ConfigEntity.topic(topic), () -> unconfirmed.holdIfMissing(topic, () -> {
             List<Consumer<TopicConfig>> all = waiting.remove(topic);
             if (all != null) {
                 TopicConfig config = configs.of(topic);
                 all.forEach(one -> one.accept(config));
             }
-        });
+        }));
     }
 }

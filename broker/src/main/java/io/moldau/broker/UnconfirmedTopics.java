@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.controller.store.StorePaths;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.StoredConfigs;
@@ -89,6 +90,21 @@ final class UnconfirmedTopics {
                         topics.get(topics.size() - 1).name());
             }
             Gather.each(loop, topics, this::write, (List<Boolean> all) -> done.run());
+        });
+    }
+
+    /** That a new log's topic has no settings is known only if the store has the topic. */
+    void holdIfMissing(String topic, Runnable done) {
+        ConfigEntity entity = ConfigEntity.topic(topic);
+        if (configs.has(entity) || !StorePaths.isValidName(topic)) {
+            done.run();
+            return;
+        }
+        store.read(StorePaths.topic(topic), read -> {
+            if (read.isDone() && read.value().isEmpty() && !configs.has(entity)) {
+                configs.onConfig(entity, Optional.of(marked(Map.of())));
+            }
+            done.run();
         });
     }
 
