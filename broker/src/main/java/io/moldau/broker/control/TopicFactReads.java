@@ -1,5 +1,12 @@
 package io.moldau.broker.control;
 
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.controller.store.PartitionStateNode;
+import io.moldau.controller.store.Outcome;
+import io.moldau.controller.cluster.Assignment;
+import java.util.TreeMap;
+import java.util.Optional;
+import java.util.ArrayList;
 import io.moldau.broker.partition.TopicFacts;
 import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.MalformedNodeException;
@@ -46,18 +53,62 @@ public final class TopicFactReads implements TopicFacts.Source {
                 retry.run();
                 return;
             }
-            BulkRead.nodes(store, paths, nodes -> {
-                if (nodes.isDone()) {
-                    done.accept(facts(topics, nodes.value()));
-                } else {
-                    retry.run();
-                }
+            read(paths, retry, nodes -> {
+                Map<String, TopicFacts> facts = facts(topics, nodes);
+                read(statesOfMoves(facts), retry, states -> {
+                    facts.replaceAll((name, topic) -> withoutRemovalsInSync(name, topic, states));
+                    done.accept(facts);
+                });
             });
         });
     }
 
+    private void read(List<String> paths, Runnable retry, Consumer<Map<String, StoredNode>> done) {
+        BulkRead.nodes(store, paths, nodes -> {
+            if (nodes.isDone()) {
+                done.accept(nodes.value());
+            } else {
+                retry.run();
+            }
+        });
+    }
+
+    private static List<String> statesOfMoves(Map<String, TopicFacts> facts) {
+        List<String> paths = new ArrayList<>();
+        facts.forEach((name, topic) -> {
+            if (topic.node() != null) {
+                topic.node().assignments().forEach((partition, assignment) -> {
+                    if (!assignment.removing().isEmpty()) {
+                        paths.add(StorePaths.partitionState(name, partition));
+                    }
+                });
+            }
+        });
+        return paths;
+    }
+
+    /** A reassignment needs a replica that it removes until that has left the ISR. */
+    private static TopicFacts withoutRemovalsInSync(String name, TopicFacts topic, Map<String, StoredNode> states) {
+        TopicNode node = topic.node();
+        if (node == null || states.isEmpty()) {
+            return topic;
+        }
+        Map<Integer, Assignment> assignments = new HashMap<>(node.assignments());
+        assignments.replaceAll((partition, assignment) -> {
+            StoredNode state = states.get(StorePaths.partitionState(name, partition));
+            Outcome<List<Integer>> isr = Outcome.done(Optional.ofNullable(state))
+                    .map(found -> found.map(each -> PartitionStateNode.decode(new TopicPartition(name, partition), each).isr())
+                            .orElse(assignment.replicas()));
+            List<Integer> removed = assignment.removing().stream()
+                    .filter(id -> isr.isDone() && !isr.value().contains(id))
+                    .toList();
+            return new Assignment(assignment.replicas(), assignment.adding(), removed);
+        });
+        return new TopicFacts(new TopicNode(node.id(), assignments), topic.deleting());
+    }
+
     private static Map<String, TopicFacts> facts(Collection<String> topics, Map<String, StoredNode> nodes) {
-        Map<String, TopicFacts> facts = new HashMap<>();
+        Map<String, TopicFacts> facts = new TreeMap<>();
         for (String topic : topics) {
             TopicNode node = decode(topic, nodes.get(StorePaths.topic(topic)));
             facts.put(topic, new TopicFacts(node, nodes.containsKey(StorePaths.deletion(topic))));

@@ -359,17 +359,21 @@ public final class Replicas {
         boolean isCurrent = assigned.topicId().equals(factsOf(partition, topics).id());
         if (log == null || !isCurrent) {
             done.accept(ErrorCode.INCONSISTENT_TOPIC_ID);
-        } else if (assigned.mayReplaceOtherTopic()) {
-            replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
-        } else {
-            ofOtherTopics.set(partition, true);
-            PartitionShard shard = partitions.shardOf(partition);
-            shard.loop().execute(() -> {
-                // The settings under this name are the other topic's.
-                log.hold(true);
+            return;
+        }
+        PartitionShard shard = partitions.shardOf(partition);
+        shard.loop().execute(() -> {
+            boolean hadRole = hosted(shard, log).role().leaderEpoch() >= 0;
+            if (assigned.mayReplaceOtherTopic(partitions.brokerId(), hadRole)) {
+                replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
+                return;
+            }
+            log.hold(true); // the settings under this name are the other topic's
+            loop.execute(() -> {
+                ofOtherTopics.set(partition, true);
                 done.accept(ErrorCode.INCONSISTENT_TOPIC_ID);
             });
-        }
+        });
     }
 
     private void withFacts(Stream<TopicPartition> concerned, Consumer<Map<String, TopicFacts>> action) {

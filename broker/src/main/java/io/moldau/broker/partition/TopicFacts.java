@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the metadata store says of a topic.
  *
- * @param node null if the store has none, or a malformed one
+ * @param node null if the store has none, or a malformed one; lists a replica as being removed only once it has left
+ *     the ISR
  * @param deleting whether the topic is marked for deletion
  */
 public record TopicFacts(@Nullable TopicNode node, boolean deleting) {
