@@ -39,12 +39,14 @@ final class TopicConfigReads implements BiConsumer<String, Consumer<TopicConfig>
             return;
         }
         waiting.put(topic, new ArrayList<>(List.of(read)));
-        feed.refresh(ConfigEntity.topic(topic), () -> unconfirmed.holdIfMissing(topic, () -> {
-            List<Consumer<TopicConfig>> all = waiting.remove(topic);
-            if (all != null) {
-                TopicConfig config = configs.of(topic);
-                all.forEach(one -> one.accept(config));
-            }
-        }));
+        feed.refresh(
+                ConfigEntity.topic(topic),
+                () -> unconfirmed.holdIfMissing(topic, () -> {
+                    List<Consumer<TopicConfig>> all = waiting.remove(topic);
+                    if (all != null) {
+                        TopicConfig config = configs.of(topic);
+                        all.forEach(one -> one.accept(config));
+                    }
+                }));
     }
 }

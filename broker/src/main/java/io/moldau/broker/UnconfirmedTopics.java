@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.controller.store.StorePaths;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.StoredConfigs;
@@ -10,6 +9,7 @@ import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StoreError;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;

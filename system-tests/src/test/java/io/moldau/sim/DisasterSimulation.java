@@ -8,6 +8,8 @@ import io.moldau.sim.check.AcknowledgedRecords.Survivors;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.Traced;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -357,6 +359,7 @@ final class DisasterSimulation implements Run {
             requireRecords(); // the controller has compared the logs, and needs no help to choose
         }
         world.brokers().forEach(this::discardLogsOfOtherTopics);
+        recoverIfLogsAreAhead();
         partitions().filter(partition -> !liveReplicas(partition).isEmpty()).forEach(this::recover);
         SimWriter writer = writer().slowly();
         int minIsr = Integer.parseInt(topic.get("min.insync.replicas"));
@@ -365,6 +368,23 @@ final class DisasterSimulation implements Run {
                     () -> partitions().allMatch(id -> writer.acknowledged(id.partition()) > 0),
                     "each partition accepts writes");
         }
+    }
+
+    /** A broker that saw nothing wrong leads with an older log, and its followers ask for {@code moldau recover}. */
+    private void recoverIfLogsAreAhead() {
+        BooleanSupplier isAhead = () -> world.brokers().stream()
+                .anyMatch(node -> node.isRunning() && node.alarms().isRaised("log-ahead-of-store"));
+        if (world.quorum().exists() || holdsWithin(PATIENCE_MS, () -> !isAhead.getAsBoolean())) {
+            return;
+        }
+        world.brokers().forEach(SimNode::hold);
+        world.runFor(LIMIT_MS); // the sessions end
+        try {
+            SimRecovery.run(world);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        world.brokers().stream().filter(node -> !node.isRetired()).forEach(SimNode::start);
     }
 
     /** Where a broker asks for a decision, the operator sets the other topic's log aside. */

@@ -80,6 +80,9 @@ class FalseAlarmsTest {
                                     > 1) {
                         violations.add("no_file_without_partition broker=%d log_dir=%s name=%s"
                                 .formatted(broker.id(), disk.name(), name));
+                        // A sample may show a log under the name that it had until it was set aside.
+                        violations.add("no_file_without_partition broker=%d log_dir=%s name=%s"
+                                .formatted(broker.id(), disk.name(), name.replaceFirst("\\.[0-9a-f]{32}-stray$", "")));
                     }
                 }
             }

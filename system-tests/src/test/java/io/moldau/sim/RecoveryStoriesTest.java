@@ -2,17 +2,8 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.recover.Inventories;
-import io.moldau.broker.recover.Plan;
-import io.moldau.broker.recover.Reconciliation;
-import io.moldau.broker.recover.TreeWrites;
-import io.moldau.config.BrokerConfig;
-import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.MemoryTree.Backup;
-import io.moldau.controller.store.StoreOp;
-import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.BrokerInventory;
 import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
@@ -21,8 +12,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,7 +48,7 @@ class RecoveryStoriesTest {
         long committed = committer.acknowledged();
         world.storeMistakes().restore(isEmpty ? empty : stale);
         world.runFor(60_000); // the restored sessions end
-        recover(world);
+        assertThat(SimRecovery.run(world).missing()).isEmpty();
         world.brokers().forEach(SimNode::start);
 
         writeMore(world, writers);
@@ -87,22 +76,6 @@ class RecoveryStoriesTest {
         for (SimWriter writer : writers) {
             long before = writer.acknowledged();
             world.runUntil(() -> writer.acknowledged() > before + 20, LIMIT_MS, "more records");
-        }
-    }
-
-    private static void recover(World world) throws IOException {
-        MemoryTree store = world.zooKeeper().tree();
-        NavigableMap<String, StoredNode> present = new TreeMap<>();
-        store.paths().forEach(path -> present.put(path, store.read(path, null).orElseThrow()));
-        long nowMs = world.broker(1).clock().wallMs();
-        List<BrokerInventory> inventories = new ArrayList<>();
-        for (SimNode node : world.brokers()) {
-            inventories.add(Inventories.take(List.copyOf(node.disks()), node.id(), nowMs));
-        }
-        Plan plan = new Reconciliation(BrokerConfig.of(Map.of()), inventories, Map.of(), nowMs).recover(present);
-        assertThat(plan.missing()).isEmpty();
-        for (List<StoreOp> transaction : TreeWrites.between(present, plan.nodes())) {
-            assertThat(store.commit(transaction, store.newSession()).error()).isEmpty();
         }
     }
 }

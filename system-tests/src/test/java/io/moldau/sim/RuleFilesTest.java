@@ -135,7 +135,6 @@ class RuleFilesTest {
     @Test
     void storedFilesThatAreNotValidAreAGapUntilTheyAreRemoved() {
         cluster.commit(
-                StoreOp.create(RulesNode.PARENT, StoreOp.NO_DATA),
                 StoreOp.create(RulesNode.PATH, new RulesNode(new TreeMap<>(Map.of("a", "?", "b", "?"))).encode()));
         world.runFor(5_000);
         assertThat(cluster.report().gaps()).singleElement().asString().contains("not in force: a:1:1");

@@ -56,6 +56,7 @@ public final class SimNode {
             Map.entry("group.min.session.timeout.ms", "1000"),
             Map.entry("group.initial.rebalance.delay.ms", "500"),
             Map.entry("moldau.coordinator.checkpoint.records", "10"),
+            Map.entry("moldau.transaction.version", "2"),
             Map.entry("log.segment.bytes", "4096"),
             // The invariants require every committed record, which compaction deletes.
             Map.entry("log.cleaner.enable", "false"),

@@ -1,25 +1,25 @@
 package io.moldau.broker.control;
 
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.controller.store.PartitionStateNode;
-import io.moldau.controller.store.Outcome;
-import io.moldau.controller.cluster.Assignment;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.ArrayList;
 import io.moldau.broker.partition.TopicFacts;
+import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.Outcome;
+import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.TopicNode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,8 @@ public final class TopicFactReads implements TopicFacts.Source {
         assignments.replaceAll((partition, assignment) -> {
             StoredNode state = states.get(StorePaths.partitionState(name, partition));
             Outcome<List<Integer>> isr = Outcome.done(Optional.ofNullable(state))
-                    .map(found -> found.map(each -> PartitionStateNode.decode(new TopicPartition(name, partition), each).isr())
+                    .map(found -> found.map(each -> PartitionStateNode.decode(new TopicPartition(name, partition), each)
+                                    .isr())
                             .orElse(assignment.replicas()));
             List<Integer> removed = assignment.removing().stream()
                     .filter(id -> isr.isDone() && !isr.value().contains(id))

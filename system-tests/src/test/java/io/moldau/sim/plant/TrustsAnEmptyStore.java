@@ -40,6 +40,7 @@ public final class TrustsAnEmptyStore implements Plant {
                 known.put(path, ConfigNode.encode(Map.of()));
             } else if (path.startsWith("/cluster")
                     || path.startsWith(WitnessNode.PARENT)
+                    || WitnessNode.PARENT.startsWith(path)
                     || settings.startsWith(path)) {
                 known.put(path, tree.read(path, null).orElseThrow().data());
             }
