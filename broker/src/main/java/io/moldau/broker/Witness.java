@@ -145,6 +145,7 @@ final class Witness {
         if (files.stream().anyMatch(file -> file.count() + 1 < stored)) {
             LOG.warn(
                     "a log directory is older than this broker's last run: restored, cloned, or not in use for a time");
+            onlineDirectories().forEach(LogDir::noteAbsence);
             logs.markLostWrites(() -> writeFiles(() -> done.accept(true)));
         } else if (files.stream().anyMatch(file -> file.count() < stored)) {
             // A second stop between the two writes would look like a restore.

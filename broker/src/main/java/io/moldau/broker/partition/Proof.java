@@ -94,6 +94,8 @@ final class Proof {
                     .formatted(from, log.highWatermark() - 1);
         } else if (from < Math.min(uncomparedEnd, log.endOffset()) && unconfirmed) {
             return "the leader lacked the records from offset " + from + " on " + UNCONFIRMED;
+        } else if (from < Math.min(uncomparedEnd, log.endOffset()) && log.dir().wasAbsent()) {
+            return "the leader was elected without this log, and lacks its records from offset " + from + " on";
         }
         return null;
     }

@@ -49,6 +49,8 @@ public final class LogDir {
     /** Whether records may be missing although the controller counts this broker as in sync. */
     private volatile boolean lostWrites;
 
+    private volatile boolean wasAbsent;
+
     /**
      * Reads the directory's checkpoints.
      *
@@ -181,6 +183,16 @@ public final class LogDir {
     public void markLostWrites() throws IOException {
         ShutdownMarker.markLostWrites(disk);
         lostWrites = true;
+    }
+
+    /** Notes that the cluster has gone on with this broker's id, but without this directory. */
+    public void noteAbsence() {
+        wasAbsent = true;
+    }
+
+    /** Whether elections may have ignored the logs here, because another directory or process stood in for them. */
+    public boolean wasAbsent() {
+        return wasAbsent;
     }
 
     /** Whether records may be missing although the controller counts this broker as in sync. */
