@@ -245,6 +245,12 @@ interface Disaster {
             return true;
         }
 
+        /** After a power cut the controller compares the logs that it is shown, and the twin shows its own. */
+        @Override
+        public boolean leavesEvidence(Halt halt) {
+            return halt != Halt.POWER_CUT;
+        }
+
         @Override
         public String toString() {
             return "Duplicate[broker=%d, cloned=%b, sameAddress=%b]".formatted(broker, cloned, sameAddress);

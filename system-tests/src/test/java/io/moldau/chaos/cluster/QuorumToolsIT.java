@@ -48,7 +48,7 @@ class QuorumToolsIT {
         cluster.broker(3)
                 .with("log.dirs", cluster.broker(3).data() + "-replaced")
                 .start();
-        awaitHealth(1, "moldau quorum add 3");
+        awaitHealth(2, "moldau quorum add 3");
         moldau(0, "quorum", "add", "3");
         awaitHealth(0, "healthy");
 

@@ -32,7 +32,8 @@ public final class Restarts {
     public void onRead(TopicPartition partition, long timestampMs) {
         Progress last = progress.get(partition);
         if (last == null) {
-            reach(partition, creations.getAsInt());
+            // The first record, too, may have been fetched before the latest topic existed.
+            reach(partition, Math.min(1, creations.getAsInt()));
         } else if (last.reached() < last.created() && timestampMs > last.wallMs()) {
             progress.put(partition, new Progress(last.created(), last.created(), last.wallMs()));
         }
