@@ -290,7 +290,7 @@ public final class LogLoader {
     private static void noteShortSegment(Segment segment, Segment next, Quarantine quarantine) {
         var gap = new OffsetRange(Math.min(segment.endOffset(), next.baseOffset()), next.baseOffset());
         if (!quarantine.isAcceptedGap(gap)) {
-            quarantine.addMissing(gap);
+            quarantine.suspect(gap);
         }
     }
 
