@@ -10,13 +10,9 @@ record AssignedReplica(TopicPartition partition, Uuid topicId, ReplicaStatus rep
     /**
      * Whether an empty log may take the place of another topic's. Ids may also differ by mistake (KAFKA-12835), so a
      * replica that may be asked to lead keeps its log in place, and takes no role. The controller calls a replica new
-     * only once, and the broker may miss that: a follower outside the ISR copies the leader's log, and so does one
-     * that has had no role since its start. It may leave the ISR without any further request. A partition's first leader
-     * that has had no role has missed the creation, too.
+     * only once, and the broker may miss that: a follower outside the ISR copies the leader's log.
      */
-    boolean mayReplaceOtherTopic(int brokerId, boolean hadRole) {
-        return replica == ReplicaStatus.NEW
-                || replica == ReplicaStatus.BEHIND
-                || (!hadRole && state.leader() >= 0 && (state.leader() != brokerId || state.leaderEpoch() == 0));
+    boolean mayReplaceOtherTopic() {
+        return replica == ReplicaStatus.NEW || replica == ReplicaStatus.BEHIND;
     }
 }

@@ -363,8 +363,7 @@ public final class Replicas {
         }
         PartitionShard shard = partitions.shardOf(partition);
         shard.loop().execute(() -> {
-            boolean hadRole = hosted(shard, log).role().leaderEpoch() >= 0;
-            if (assigned.mayReplaceOtherTopic(partitions.brokerId(), hadRole)) {
+            if (assigned.mayReplaceOtherTopic()) {
                 replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
                 return;
             }

@@ -149,18 +149,6 @@ class ProofTest {
     }
 
     @Test
-    void aFollowerThatMissedTheCreationOfItsTopicCopiesAlthoughItCountsAsInSync() throws Exception {
-        assertThat(fixture.follow(ZERO, OTHER_ID, 0, 2, BOTH, BOTH)).isEqualTo(ErrorCode.NONE);
-        assertSetAside("has " + OTHER_ID);
-    }
-
-    @Test
-    void aFirstLeaderThatMissedTheCreationOfItsTopicBeginsEmpty() throws Exception {
-        assertThat(fixture.follow(ZERO, OTHER_ID, 0, BROKER, BOTH, BOTH)).isEqualTo(ErrorCode.NONE);
-        assertSetAside("has " + OTHER_ID);
-    }
-
-    @Test
     void aFollowerTakesNoRoleFromAnEpochBeforeItsLog() {
         assertThat(fixture.follow(ZERO, TOPIC_ID, 3, 2, BOTH, BOTH)).isEqualTo(ErrorCode.STALE_CONTROLLER_EPOCH);
         assertThat(fixture.alarms.isRaised("log-ahead-of-store")).isTrue();
