@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -22,6 +23,8 @@ import org.awaitility.Awaitility;
 
 /** The state of a cluster as an admin client reads it; waits for expected states and prints how long they take. */
 final class ClusterView implements AutoCloseable {
+
+    private static final int ATTEMPT_MS = 3_000;
 
     private final String test;
     private final Admin admin;
@@ -51,7 +54,7 @@ final class ClusterView implements AutoCloseable {
         // Metadata may name a broker as the leader before that broker has received its LeaderAndIsr request. If it then
         // rejects a producer's first batch and accepts the second, as Kafka's brokers do, the first one stays out of
         // order.
-        await("a response of the leader of " + partition, () -> leaderEpoch(partition) >= 0);
+        leaderEpoch(partition);
         return partition;
     }
 
@@ -120,12 +123,19 @@ final class ClusterView implements AutoCloseable {
         });
     }
 
-    int leaderEpoch(TopicPartition partition) throws Exception {
-        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
-                .partitionResult(partition)
-                .get()
-                .leaderEpoch()
-                .orElseThrow();
+    /** Asks again after a short time: Kafka's admin client waits for the leader that it was told first, even if dead. */
+    int leaderEpoch(TopicPartition partition) {
+        int[] epoch = new int[1];
+        await("a response of the leader of " + partition, () -> {
+            epoch[0] = admin.listOffsets(
+                            Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(ATTEMPT_MS))
+                    .partitionResult(partition)
+                    .get()
+                    .leaderEpoch()
+                    .orElseThrow();
+            return true;
+        });
+        return epoch[0];
     }
 
     /** The broker that metadata names as the controller. */

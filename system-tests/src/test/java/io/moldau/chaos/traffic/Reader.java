@@ -49,7 +49,11 @@ public final class Reader {
                 "reconnect.backoff.ms",
                 20,
                 "reconnect.backoff.max.ms",
-                100));
+                100,
+                "retry.backoff.ms",
+                20,
+                "retry.backoff.max.ms",
+                20)); // see Writer
     }
 
     /** Adds settings of the consumer. Call before it reads. */

@@ -60,6 +60,9 @@ public final class Writer {
         settings.put("reconnect.backoff.ms", 20);
         settings.put("reconnect.backoff.max.ms", 100);
         settings.put("retry.backoff.ms", 20);
+        // Kafka's clients ask the node that they are connecting to for metadata. If the back-off for metadata outgrows
+        // that for connections, this is always the leader whose packets are lost.
+        settings.put("retry.backoff.max.ms", 20);
         settings.put("metadata.max.age.ms", 2_000); // a leader that is cut off does not know its successor
         settings.put("socket.connection.setup.timeout.ms", 1_000);
         settings.put("request.timeout.ms", 3_000); // then the producer retries with the next leader
