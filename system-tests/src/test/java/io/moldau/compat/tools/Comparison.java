@@ -32,8 +32,7 @@ final class Comparison {
         Comparison comparison = new Comparison(version);
         for (int i = 0; i < expected.size(); i++) {
             Step step = Step.of(expected.get(i).step());
-            comparison.add(
-                    step, step.differenceWith(version), ToolOutput.of(expected.get(i)), ToolOutput.of(results.get(i)));
+            comparison.add(step, step.difference(), ToolOutput.of(expected.get(i)), ToolOutput.of(results.get(i)));
         }
         return comparison;
     }

@@ -4,14 +4,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a script: a tool and its arguments, separated by blanks. What may follow: {@code <<< TEXT}, the standard
  * input, with {@code \n} and {@code \t}; {@code > FILE} after {@code cat}, which writes the input to a file; {@code #
  * until TEXT}, which repeats the step until the tool prints the text; {@code # stop at TEXT}, which ends a tool that
- * runs for ever; {@code # differs: REASON}, where Moldau answers otherwise than Kafka on purpose; {@code # differs with
- * VERSION: REASON}, where it does so to Apache's tools of one version; {@code # own tool differs: REASON}, where only
+ * runs for ever; {@code # differs: REASON}, where Moldau answers otherwise than Kafka on purpose; {@code # own tool differs: REASON}, where only
  * Moldau's own tool prints something else.
  *
  * @param input the standard input
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param until a text; null for one run
  * @param stopAt a text; null to wait for the tool's end
  * @param difference why the output differs on purpose; null if it has to be the same
- * @param onlyWith the version of Apache's tools with which it differs; null for all
  * @param ownDifference the same for Moldau's own tool
  */
 record Step(
@@ -30,12 +27,11 @@ record Step(
         String until,
         String stopAt,
         String difference,
-        String onlyWith,
         String ownDifference) {
 
     private static final Pattern FORM = Pattern.compile(
             "(?<command>.*?)(?: > (?<file>\\S+))?(?: <<< (?<input>.*?))?(?: # until (?<until>.*?))?(?: # stop at (?<stop>.*?))?"
-                    + "(?: # differs(?: with (?<version>\\S+))?: (?<difference>.*?))?"
+                    + "(?: # differs: (?<difference>.*?))?"
                     + "(?: # own tool differs: (?<own>.*))?");
 
     static Step of(String line) {
@@ -53,13 +49,6 @@ record Step(
                 parts.group("until"),
                 parts.group("stop"),
                 parts.group("difference"),
-                parts.group("version"),
                 parts.group("own"));
-    }
-
-    /** Why the output of Apache's tool of a version differs on purpose; null if it has to be the same. */
-    @Nullable
-    String differenceWith(String version) {
-        return onlyWith == null || onlyWith.equals(version) ? difference : null;
     }
 }

@@ -28,6 +28,8 @@ record ToolOutput(List<String> lines, int exitCode) {
             new Rule("/\\S*/(data|tools-[0-9.]+)\\b", "DIRECTORY"),
             new Rule("(TopicId|Cluster ID): [\\w-]{22}", "$1: ID"),
             new Rule("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID"),
+            // first, since thirteen decimals may look like a time
+            new Rule("\"(avg_throughput|size)\":[0-9.E]+", "\"$1\":N"),
             new Rule("\\b(1[7-9]|2\\d)\\d{11}\\b", "TIME"),
             new Rule("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[:,]\\d{3}", "TIME"),
             new Rule("\\b\\d+(\\.\\d+)? (ms|records/sec|MB/sec)\\b", "N $2"),
@@ -36,7 +38,6 @@ record ToolOutput(List<String> lines, int exitCode) {
             new Rule("^perf +\\t\\d+ +\\t\\d+ +", "perf "),
             new Rule("^\\d+ +(\\tperf +\\t)\\d+ +", "$1"),
             new Rule("TIME +\\t\\d+ +", "TIME "), // for how long a transaction has run
-            new Rule("\"(avg_throughput|size)\":[0-9.E]+", "\"$1\":N"),
             // of a batch, whose timestamps take more or fewer bytes
             new Rule("\\b(size|crc): \\d+", "$1: N"),
             new Rule("^(__consumer_offsets:\\d+):\\d+", "$1"), // consumers commit now and then
