@@ -48,6 +48,7 @@ final class ActiveController implements Publisher.Listener {
     private final EpochReads reads;
     private final Decisions decisions;
     private final TopicDeletionManager deletions;
+    private final RollCalls rollCalls;
     private final Reassignments reassignments;
     private final ZkReassignments zkReassignments;
     private final IsrNotifications isrNotifications;
@@ -84,7 +85,8 @@ final class ActiveController implements Publisher.Listener {
                 this::abortEpoch);
         this.deletions =
                 new TopicDeletionManager(reads, context.loop(), context.publisher(), decisions, deletionWaiters);
-        this.reassignments = new Reassignments(decisions);
+        this.rollCalls = new RollCalls(decisions, context.publisher());
+        this.reassignments = new Reassignments(decisions, rollCalls);
         this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);
         this.isrNotifications = new IsrNotifications(reads, decisions);
         LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), context.loop(), lifetime);
@@ -140,6 +142,7 @@ final class ActiveController implements Publisher.Listener {
     void end() {
         lifetime.end();
         decisions.end();
+        rollCalls.end();
         topicWatcher.end();
         context.publisher().close();
     }
@@ -253,6 +256,7 @@ final class ActiveController implements Publisher.Listener {
 
     private void onApplied(ClusterImage image) {
         deletions.advance(image);
+        rollCalls.advance();
         reassignments.advance(image);
         zkReassignments.advance(image);
         topicWatcher.advance(image);

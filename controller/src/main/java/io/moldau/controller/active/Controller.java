@@ -266,16 +266,7 @@ public final class Controller {
     public void reassign(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        submit(
-                ControllerEvent.PARTITION_REASSIGNMENT,
-                "reassignment of " + targets.size() + " partitions",
-                image -> Reassignment.request(image, targets),
-                answer -> {
-                    if (answer.isPresent() && active != null) {
-                        active.reassignments().track(targets.keySet());
-                    }
-                    callback.accept(answer);
-                });
+        whenActive(callback, now -> now.reassignments().request(targets, callback));
     }
 
     /** Lists the running reassignments of some partitions or, when empty, of all. */

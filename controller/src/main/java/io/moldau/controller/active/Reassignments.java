@@ -3,12 +3,17 @@ package io.moldau.controller.active;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.policy.Reassignment;
 import io.moldau.controller.policy.ReplicationFactorIncrease;
+import io.moldau.controller.policy.Result;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,10 +24,33 @@ final class Reassignments {
 
     private final Decisions decisions;
     private final Set<TopicPartition> running = new LinkedHashSet<>();
-    private boolean completing;
+    private final Set<TopicPartition> completing = new HashSet<>();
+    private final RollCalls rollCalls;
 
-    Reassignments(Decisions decisions) {
+    Reassignments(Decisions decisions, RollCalls rollCalls) {
         this.decisions = decisions;
+        this.rollCalls = rollCalls;
+    }
+
+    /** Runs {@code decision} when no target removes a replica in favour of brokers that may all be dead. */
+    void whenSafe(Map<TopicPartition, Optional<List<Integer>>> targets, Runnable decision) {
+        rollCalls.await(image -> Reassignment.keepers(image, targets), decision);
+    }
+
+    /** Serves {@link Controller#reassign}. */
+    void request(
+            Map<TopicPartition, Optional<List<Integer>>> targets,
+            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
+        whenSafe(
+                targets,
+                () -> decisions.request(
+                        ControllerEvent.PARTITION_REASSIGNMENT,
+                        "reassignment of " + targets.size() + " partitions",
+                        image -> Reassignment.request(image, targets),
+                        answer -> {
+                            answer.ifPresent(results -> track(targets.keySet()));
+                            callback.accept(answer);
+                        }));
     }
 
     /** Continues the reassignments that earlier controllers began. */
@@ -33,7 +61,7 @@ final class Reassignments {
                 Reassignment::resume,
                 done -> done.filter(partitions -> !partitions.isEmpty()).ifPresent(partitions -> {
                     LOG.info("continues the reassignment of {}", partitions);
-                    running.addAll(partitions);
+                    track(partitions);
                 }));
     }
 
@@ -63,18 +91,28 @@ final class Reassignments {
     void advance(ClusterImage image) {
         running.removeIf(key -> !Reassignment.isRunning(image, key));
         List<TopicPartition> complete = running.stream()
-                .filter(key -> Reassignment.isComplete(image, key))
+                .filter(key -> !completing.contains(key) && Reassignment.isComplete(image, key))
                 .toList();
-        if (!complete.isEmpty() && !completing) {
-            completing = true;
-            decisions.submit(
-                    ControllerEvent.PARTITION_REASSIGNMENT,
-                    "complete the reassignment of " + complete.size() + " partitions",
-                    now -> Reassignment.complete(now, complete),
-                    done -> {
-                        completing = false;
-                        done.ifPresent(stored -> LOG.info("reassigned {}", complete));
-                    });
+        if (!complete.isEmpty()) {
+            completing.addAll(complete);
+            rollCalls.await(now -> Reassignment.keepers(now, targets(now, complete)), () -> complete(complete));
         }
+    }
+
+    private static Map<TopicPartition, Optional<List<Integer>>> targets(ClusterImage image, List<TopicPartition> keys) {
+        Map<TopicPartition, Optional<List<Integer>>> targets = new LinkedHashMap<>();
+        Reassignment.list(image, keys).answer().forEach((key, now) -> targets.put(key, Optional.of(now.target())));
+        return targets;
+    }
+
+    private void complete(List<TopicPartition> partitions) {
+        decisions.submit(
+                ControllerEvent.PARTITION_REASSIGNMENT,
+                "complete the reassignment of " + partitions.size() + " partitions",
+                now -> Reassignment.complete(now, partitions),
+                done -> {
+                    partitions.forEach(completing::remove);
+                    done.ifPresent(stored -> LOG.info("reassigned {}", partitions));
+                });
     }
 }

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +79,8 @@ public final class Reassignment {
     }
 
     /**
-     * Continues the reassignments of earlier controllers: completes what can be completed, and sends LeaderAndIsr for
-     * the others, since the controller that began them may have died before it did. The answer holds all of them.
+     * Continues the reassignments of earlier controllers: sends LeaderAndIsr, since the controller that began them may
+     * have died before it did. The answer holds all of them.
      */
     public static Decision<List<TopicPartition>> resume(ClusterImage image) {
         Reassignment reassignment = new Reassignment(image);
@@ -86,14 +88,35 @@ public final class Reassignment {
                 .filter(key -> isRunning(image, key))
                 .toList();
         for (TopicPartition key : running) {
-            if (isComplete(image, key)) {
-                reassignment.complete(key);
-            } else {
-                PartitionImage partition = Objects.requireNonNull(find(image, key));
-                reassignment.move(key, partition, partition.assignment());
-            }
+            PartitionImage partition = Objects.requireNonNull(find(image, key));
+            reassignment.move(key, partition, partition.assignment());
         }
         return reassignment.finish(running);
+    }
+
+    /**
+     * For each partition that would lose a replica at once, the live in-sync replicas that remain. One of them has to
+     * answer first: if all have just lost power, the replica that goes may have the last copy of acknowledged records.
+     *
+     * @param targets as for {@link #request}
+     */
+    public static Set<List<Integer>> keepers(ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets) {
+        Set<List<Integer>> keepers = new LinkedHashSet<>();
+        targets.forEach((key, target) -> {
+            PartitionImage partition = find(image, key);
+            if (partition != null && partition.leadership() != null) {
+                Assignment now = partition.assignment();
+                List<Integer> remaining = step(image, partition, now.towards(target.orElseGet(now::origin)))
+                        .replicas();
+                if (!remaining.containsAll(now.replicas())) {
+                    keepers.add(partition.leadership().isr().stream()
+                            .filter(id -> remaining.contains(id) && image.isLive(id))
+                            .toList());
+                }
+            }
+        });
+        keepers.remove(List.<Integer>of());
+        return keepers;
     }
 
     /** Whether replicas of the partition are being added or removed. */
@@ -102,16 +125,21 @@ public final class Reassignment {
         return partition != null && !partition.assignment().isSettled();
     }
 
-    /** Whether a reassignment runs whose target replicas are all in sync. */
+    /** Whether a reassignment runs whose target replicas are all in sync, and not all dead. */
     public static boolean isComplete(ClusterImage image, TopicPartition key) {
         PartitionImage partition = find(image, key);
         return partition != null
                 && !partition.assignment().isSettled()
-                && partition.leadership() != null
-                && partition
-                        .leadership()
-                        .isr()
-                        .containsAll(partition.assignment().target());
+                && step(image, partition, partition.assignment()).isSettled();
+    }
+
+    /** The assignment to store on the way to {@code wanted}: its target alone if that is in sync. */
+    private static Assignment step(ClusterImage image, PartitionImage partition, Assignment wanted) {
+        List<Integer> target = wanted.target();
+        boolean inSync = partition.leadership() != null
+                && partition.leadership().isr().containsAll(target)
+                && target.stream().anyMatch(image::isLive);
+        return inSync ? Assignment.of(target) : wanted;
     }
 
     /** The partition, or null if it does not exist or its topic is being deleted. */
@@ -141,8 +169,7 @@ public final class Reassignment {
             return Result.rejected(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT, "none of the replicas that would remain is in sync");
         }
-        boolean atOnce = leadership != null && leadership.isr().containsAll(next.target());
-        move(key, partition, atOnce ? Assignment.of(next.target()) : next);
+        move(key, partition, step(image, partition, next));
         return Result.of(true);
     }
 

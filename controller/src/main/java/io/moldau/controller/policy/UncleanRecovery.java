@@ -6,6 +6,7 @@ import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -92,6 +93,54 @@ public final class UncleanRecovery {
             }
         }
         return changes.answer(stale);
+    }
+
+    /** The partitions by their in-sync replicas, without one broker. */
+    public static Map<Integer, List<TopicPartition>> inSyncBesides(
+            ClusterImage image, int brokerId, Collection<TopicPartition> partitions) {
+        Map<Integer, List<TopicPartition>> byBroker = new TreeMap<>();
+        for (TopicPartition key : partitions) {
+            PartitionImage partition = Reassignment.find(image, key);
+            if (partition != null && partition.leadership() != null) {
+                partition.leadership().isr().stream()
+                        .filter(id -> id != brokerId && isMoldau(image.brokers().get(id)))
+                        .forEach(id -> byBroker.computeIfAbsent(id, broker -> new ArrayList<>())
+                                .add(key));
+            }
+        }
+        return byBroker;
+    }
+
+    /**
+     * Takes a replica that has the log of another topic out of the ISR, in a new leader epoch: it then sets that log
+     * aside and copies the leader's. Only where another in-sync replica has a log with the topic's id, since the store
+     * may be what is wrong. The answer holds the changed partitions.
+     */
+    public static Decision<List<TopicPartition>> withoutOtherTopic(
+            ClusterImage image, int brokerId, Collection<TopicPartition> partitions, LogEnds logs) {
+        LeaderChanges changes = new LeaderChanges();
+        List<TopicPartition> changed = new ArrayList<>();
+        for (TopicPartition key : partitions) {
+            PartitionImage partition = Reassignment.find(image, key);
+            LeaderAndIsr now = partition == null ? null : partition.leadership();
+            if (partition == null || now == null) {
+                continue;
+            }
+            List<Integer> isr = now.isr().stream().filter(id -> id != brokerId).toList();
+            IntPredicate canLead = image.canLead(key.topic(), key.partition());
+            isr.stream()
+                    .filter(id -> now.leader() == brokerId ? canLead.test(id) : id == now.leader())
+                    .filter(id -> {
+                        LogEnd log = logs.of(image, id, key);
+                        return log != null && !log.topicId().equals(Uuid.ZERO);
+                    })
+                    .findFirst()
+                    .ifPresent(leader -> {
+                        changes.add(key, partition, now.next(leader, isr, image.controllerEpoch()));
+                        changed.add(key);
+                    });
+        }
+        return changes.answer(changed);
     }
 
     /**

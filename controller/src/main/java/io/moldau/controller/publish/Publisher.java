@@ -103,6 +103,21 @@ public final class Publisher {
     }
 
     /**
+     * Sends a request that changes nothing, and that Kafka's brokers know as well.
+     *
+     * @param image as it was published last
+     * @param onAlive runs if the process that has made this registration answers
+     */
+    public void ping(ClusterImage image, BrokerRegistration broker, Runnable onAlive) {
+        ApiMessage request = new BrokerMessages(image, brokerListener).updateMetadata(broker, List.of());
+        channel.send(broker.id(), numbered(request), response -> {
+            if (((UpdateMetadataResponse) response).errorCode() == ErrorCode.NONE.code()) {
+                onAlive.run();
+            }
+        });
+    }
+
+    /**
      * Stops a broker's replicas of a topic, then deletes them.
      *
      * @param done receives true when all of them are deleted

@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Elections that compare logs, and an operator's override. Topic t has one partition. */
 class CompetingLogsTest extends ControllerScene {
@@ -67,6 +69,27 @@ class CompetingLogsTest extends ControllerScene {
                 answer -> results.add(answer.orElseThrow()));
         scheduler.runReady();
         return results.get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 1"})
+    void aReplicaWithAnotherTopicsLogLeavesTheIsrOnce(int refusing, int other) {
+        Uuid id = create(Map.of(), 1, 2);
+        one.brokers.topicIds.put(other, id);
+        one.brokers.withOtherTopic.add(refusing);
+        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), answer -> {});
+        scheduler.runReady();
+        assertThat(state()).contains("\"leader\":" + other, "\"isr\":[" + other + "]", "\"leader_epoch\":2");
+    }
+
+    @Test
+    void theIsrStaysIfNoLogHasTheTopicsId() {
+        create(Map.of(), 1, 2);
+        one.brokers.topicIds.putAll(Map.of(1, new Uuid(7, 7), 2, new Uuid(7, 7)));
+        one.brokers.withOtherTopic.addAll(List.of(1, 2));
+        one.controller.reassign(Map.of(KEY, Optional.of(List.of(1, 2, 3))), answer -> {});
+        scheduler.runReady();
+        assertThat(state()).contains("\"leader\":1", "\"isr\":[1,2]", "\"leader_epoch\":1");
     }
 
     @Test

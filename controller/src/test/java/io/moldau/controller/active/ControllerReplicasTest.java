@@ -136,6 +136,39 @@ class ControllerReplicasTest extends ControllerScene {
                 .contains("2 LeaderAndIsr t-0 leader=2/2 isr=[2, 3]", "1 StopReplica t-0 delete");
     }
 
+    /** Both may have lost power, and with it the last records. */
+    @Test
+    void noReplicaGoesWhileTheRemainingOnesAreSilent() {
+        Node one = new Node(1).start();
+        Node two = new Node(2).start();
+        Node three = new Node(3).start();
+        topicOn(one, 2, 3, 1);
+        one.brokers.silence(2);
+        one.brokers.silence(3);
+        List<Object> answers = new ArrayList<>();
+        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2, 3))), answers::add);
+        scheduler.runReady();
+        assertThat(answers).isEmpty();
+
+        two.store.expire();
+        three.store.expire();
+        scheduler.runReady();
+        assertThat(answers).hasSize(1);
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":1", "\"isr\":[1]");
+        assertThat(one.brokers.drain()).noneMatch(line -> line.contains("StopReplica"));
+    }
+
+    @Test
+    void aReassignmentCompletesOnlyWhenATargetAnswers() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        Uuid id = topicOn(one, 1);
+        reassign(one, Optional.of(List.of(2)));
+        one.brokers.silence(2);
+        inSync(one, id, 1, 1, 1, 1, 2);
+        assertThat(tree.text("/brokers/topics/t")).contains("{\"0\":[2,1]}");
+    }
+
     @Test
     void aCancelledReassignmentRestoresTheOldReplicas() {
         Node one = new Node(1).start();

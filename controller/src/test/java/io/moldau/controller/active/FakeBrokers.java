@@ -54,6 +54,9 @@ final class FakeBrokers implements BrokerChannel {
     /** The topic id of all logs of a broker; none unless a test says otherwise. */
     final Map<Integer, Uuid> topicIds = new TreeMap<>();
 
+    /** The brokers that refuse every role, because their logs are of other topics. */
+    final Set<Integer> withOtherTopic = new HashSet<>();
+
     /** The id of all topics in the metadata of the brokers. */
     Uuid lastKnownTopicId = Uuid.ZERO;
 
@@ -137,13 +140,7 @@ final class FakeBrokers implements BrokerChannel {
                             .map(topic -> new LeaderAndIsrTopicError(
                                     topic.topicId(),
                                     topic.partitionStates().stream()
-                                            .map(state -> state.leader() == brokerId
-                                                            && state.leaderEpoch() < logEpochs.getOrDefault(brokerId, 0)
-                                                    ? LeaderAndIsrPartitionError.builder()
-                                                            .partitionIndex(state.partitionIndex())
-                                                            .errorCode(ErrorCode.FENCED_LEADER_EPOCH.code())
-                                                            .build()
-                                                    : error(brokerId, topic.topicName(), state.partitionIndex()))
+                                            .map(state -> takeRole(brokerId, topic, state))
                                             .toList()))
                             .toList())
                     .build();
@@ -175,6 +172,24 @@ final class FakeBrokers implements BrokerChannel {
                     .build();
         }
         throw new AssertionError("unexpected " + request);
+    }
+
+    private LeaderAndIsrPartitionError takeRole(
+            int brokerId,
+            LeaderAndIsrRequest.LeaderAndIsrTopicState topic,
+            LeaderAndIsrRequest.LeaderAndIsrPartitionState state) {
+        ErrorCode refusal;
+        if (withOtherTopic.contains(brokerId)) {
+            refusal = ErrorCode.INCONSISTENT_TOPIC_ID;
+        } else if (state.leader() == brokerId && state.leaderEpoch() < logEpochs.getOrDefault(brokerId, 0)) {
+            refusal = ErrorCode.FENCED_LEADER_EPOCH;
+        } else {
+            return error(brokerId, topic.topicName(), state.partitionIndex());
+        }
+        return LeaderAndIsrPartitionError.builder()
+                .partitionIndex(state.partitionIndex())
+                .errorCode(refusal.code())
+                .build();
     }
 
     private LeaderAndIsrPartitionError error(int brokerId, String topic, int partition) {
