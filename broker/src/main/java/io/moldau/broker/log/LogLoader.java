@@ -20,6 +20,7 @@ import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
+import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,10 +81,15 @@ public final class LogLoader {
         var stale = new StaleFiles(disk, directory, recovery.cursor());
         Set<String> files = stale.clear(trustedOffsets(context, lastRun));
         var quarantine = new Quarantine(context, files);
-        stale.missing().forEach(quarantine::addMissing);
         List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? StoredEpochs.read(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
+        for (OffsetRange missing : stale.missing()) {
+            // An index may be left from another log of this name, whose segments began at other offsets.
+            if (!hasRecordsFrom(segments, missing.start())) {
+                quarantine.addMissing(missing);
+            }
+        }
         if (context.dir().lacksTransactions()) {
             invalidateTransactionIndexes(context, segments);
         }
@@ -105,7 +112,7 @@ public final class LogLoader {
         if (segments.active().endOffset() < knownEnd(context, lastRun)) {
             markLostWrites(context);
         }
-        if (epochsLost) {
+        if (epochsLost || contradicts(segments, storedEpochs, recoveryPoint)) {
             LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
             epochs.clear();
         }
@@ -135,6 +142,37 @@ public final class LogLoader {
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
                 topicId);
+    }
+
+    /** Whether the segment that spans an offset has a batch there or later. */
+    private boolean hasRecordsFrom(SegmentList segments, long offset) throws IOException {
+        try {
+            return segments.get(segments.floor(offset)).seek(recovery.cursor(), offset);
+        } catch (CorruptSegmentException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether the last two durable batches have other epochs than the file gives them, as when the file is an old copy.
+     * One batch is not enough: no checksum covers its epoch.
+     */
+    private boolean contradicts(SegmentList segments, @Nullable List<EpochStart> stored, long recoveryPoint)
+            throws IOException {
+        if (stored == null) {
+            return false;
+        }
+        Predicate<RecordBatch> contradiction = new LeaderEpochs(stored).contradiction(false);
+        long end = Math.min(recoveryPoint, segments.active().endOffset());
+        for (int batches = 0; batches < 2; batches++) {
+            if (end <= segments.first().baseOffset()
+                    || !hasRecordsFrom(segments, end - 1)
+                    || !contradiction.test(recovery.cursor().batch())) {
+                return false;
+            }
+            end = recovery.cursor().batch().baseOffset();
+        }
+        return true;
     }
 
     /** Also rebuilds the indexes of aborted transactions that are missing, short or damaged. */
@@ -269,7 +307,7 @@ public final class LogLoader {
                     segment.cutAt(corruptTail.position());
                 }
                 if (segments.after(i) != null) {
-                    segment.seal();
+                    segment.sealAt(segments.get(i + 1).baseOffset());
                 }
             } else if (next != null && !segment.indexesPlausible()) {
                 rebuildIndexes(context, segment, quarantine);
@@ -290,7 +328,7 @@ public final class LogLoader {
     private static void noteShortSegment(Segment segment, Segment next, Quarantine quarantine) {
         var gap = new OffsetRange(Math.min(segment.endOffset(), next.baseOffset()), next.baseOffset());
         if (!quarantine.isAcceptedGap(gap)) {
-            quarantine.suspect(gap);
+            quarantine.addMissing(gap);
         }
     }
 

@@ -30,6 +30,7 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +79,7 @@ public final class Replicas {
     private final RefusedReplicas ofOtherTopics;
     private final RefusedReplicas ahead;
     private final RefusedReplicas withoutLog;
+    private final RefusedReplicas contradicted;
 
     /** The changes that wait for the one under way; each runs its argument when it ends. */
     private final Queue<Consumer<Runnable>> turns = new ArrayDeque<>();
@@ -86,6 +88,9 @@ public final class Replicas {
 
     /** The followers that wait for an empty log; at most one entry for each. */
     private final List<Divergence> diverged = new ArrayList<>();
+
+    /** The leader epoch in which each follower last got an empty log. */
+    private final Map<TopicPartition, Integer> copiedAgainIn = new HashMap<>();
 
     private boolean stopped;
 
@@ -122,6 +127,11 @@ public final class Replicas {
                 "log-missing",
                 "%s: not served, because the log may be in a directory that is offline, unmounted or missing from log.dirs",
                 "Bring the directory back and restart the broker; server.log names it, and says how to go on without it.");
+        this.contradicted = new RefusedReplicas(
+                alarms,
+                "leader-contradicts-itself",
+                "%s: not copied, because the leader's epochs contradict the records that it has sent",
+                "Elect another leader, or stop the leader, delete leader-epoch-checkpoint of the partition and start it.");
         this.store = store;
         this.partitions = partitions;
         this.topicConfigs = topicConfigs;
@@ -299,6 +309,10 @@ public final class Replicas {
             boolean isAhead = error == ErrorCode.STALE_CONTROLLER_EPOCH && isAhead(shard, log, assigned);
             loop.run(() -> {
                 ofOtherTopics.set(log.partition(), false);
+                if (!Objects.equals(
+                        copiedAgainIn.get(log.partition()), assigned.state().leaderEpoch())) {
+                    contradicted.set(log.partition(), false);
+                }
                 ahead.set(log.partition(), isAhead);
                 if (isAhead || error == ErrorCode.FENCED_LEADER_EPOCH) {
                     onLogAhead.run();
@@ -361,12 +375,11 @@ public final class Replicas {
             done.accept(ErrorCode.INCONSISTENT_TOPIC_ID);
             return;
         }
-        PartitionShard shard = partitions.shardOf(partition);
-        shard.loop().execute(() -> {
-            if (assigned.mayReplaceOtherTopic()) {
-                replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
-                return;
-            }
+        if (assigned.mayReplaceOtherTopic()) {
+            replace(assigned, () -> Proof.ofOtherTopic(log, assigned.topicId()), done);
+            return;
+        }
+        partitions.shardOf(partition).loop().execute(() -> {
             log.hold(true); // the settings under this name are the other topic's
             loop.execute(() -> {
                 ofOtherTopics.set(partition, true);
@@ -399,7 +412,13 @@ public final class Replicas {
         });
     }
 
+    /** A copy that diverges from the leader that it was made from would only become one stray after the other. */
     private void onDiverged(Divergence divergence) {
+        TopicPartition partition = divergence.replica().id();
+        if (Objects.equals(copiedAgainIn.get(partition), divergence.state().leaderEpoch())) {
+            contradicted.set(partition, true);
+            return;
+        }
         diverged.add(divergence);
         if (diverged.size() == 1) {
             inTurn(end -> {
@@ -423,7 +442,10 @@ public final class Replicas {
             Uuid topicId = Objects.requireNonNullElse(replica.log().topicId(), Uuid.ZERO);
             // As new: the log is not in a directory that is away.
             var assigned = new AssignedReplica(replica.id(), topicId, ReplicaStatus.NEW, divergence.state());
-            replace(assigned, () -> Disposal.setAside(divergence.reason()), done);
+            replace(assigned, () -> Disposal.setAside(divergence.reason()), error -> {
+                copiedAgainIn.put(replica.id(), divergence.state().leaderEpoch());
+                done.accept(error);
+            });
         });
     }
 
@@ -621,7 +643,8 @@ public final class Replicas {
     }
 
     private void dispose(TopicPartition id, Disposal disposal, Consumer<ErrorCode> done) {
-        Stream.of(ofOtherTopics, ahead, withoutLog).forEach(refused -> refused.set(id, false));
+        Stream.of(ofOtherTopics, ahead, withoutLog, contradicted).forEach(refused -> refused.set(id, false));
+        copiedAgainIn.remove(id);
         store.delete(
                 id, disposal, error -> done.accept(error == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
@@ -16,6 +17,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages every file of a log directory, at every byte and by cutting it to every length, and starts again. The start
@@ -98,9 +101,12 @@ class DamageTest {
                 var fixture = fixture(damaged);
                 fixture.open();
                 Log log = fixture.log();
-                List<Long> offsets = fixture.readAll(log, log.logStartOffset());
-                assertThat(offsets).as(what).isSorted().isSubsetOf(evenOffsetsBelow(BATCHES * 2L));
-                assertThat(offsets).as(what).containsAll(evenOffsetsBelow(Math.min(log.endOffset(), baseOf(path))));
+                assertThat(readable(fixture, log))
+                        .as(what)
+                        .isEqualTo(evenOffsetsBelow(log.endOffset()).stream()
+                                .filter(offset -> !log.integrity().quarantine().isDamaged(OffsetRange.of(offset)))
+                                .toList())
+                        .containsAll(evenOffsetsBelow(baseOf(path)));
                 assertThat(fixture.append(log, Batches.of(1, 1)).baseOffset())
                         .as(what)
                         .isEqualTo(log.endOffset() - 1);
@@ -367,6 +373,38 @@ class DamageTest {
         assertThat(fixture.log().endOfEpoch(1)).isEqualTo(new EpochEnd(1, 40));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOldCopyOfTheEpochFileIsBuiltAnewFromTheLog(boolean clean) throws IOException {
+        MemoryDisk disk = logDirectory(clean);
+        disk.put(PARTITION + "/leader-epoch-checkpoint", "0\n1\n0 0\n".getBytes(UTF_8));
+        var fixture = fixture(disk);
+        fixture.open();
+        assertThat(fixture.log().endOfEpoch(0)).isEqualTo(new EpochEnd(0, 20));
+        assertThat(fixture.log().endOfEpoch(1)).isEqualTo(new EpochEnd(1, 40));
+    }
+
+    @Test
+    void anIndexOfAnotherLogIsNoSignOfAMissingSegment() throws IOException {
+        MemoryDisk disk = logDirectory(true);
+        disk.put(PARTITION + "/00000000000000000002.index", new byte[0]);
+        var fixture = fixture(disk);
+        fixture.open();
+        assertThat(fixture.log().integrity().quarantine().damaged()).isEmpty();
+    }
+
+    @Test
+    void recoveryLeavesTheLogStartInAnEmptySegment() throws IOException {
+        MemoryDisk disk = logDirectory(false);
+        disk.put(files(disk, ".log").get(0), new byte[0]);
+        disk.delete("recovery-point-offset-checkpoint");
+        var fixture = fixture(disk).with("cleanup.policy", "compact");
+        fixture.open();
+        Log log = fixture.log();
+        fixture.run(() -> log.deleteOldSegments(fixture.nowMs()));
+        assertThat(log.logStartOffset()).isZero();
+    }
+
     /**
      * After a clean stop, a start reads only the tail of a log. A reader that reaches damage before it gets an error,
      * or bytes whose checksum does not match, but never a damaged batch that looks valid.
@@ -424,6 +462,15 @@ class DamageTest {
                 readOne(fixture, log, offset, what);
             }
         });
+    }
+
+    /** The first offsets of the batches outside the quarantine. */
+    private static List<Long> readable(LogFixture fixture, Log log) {
+        return evenOffsetsBelow(log.endOffset()).stream()
+                .filter(offset -> !log.integrity().quarantine().isDamaged(OffsetRange.of(offset)))
+                .map(offset -> LogFixture.bytes(fixture.onLoop(() -> log.read(offset, 1, Long.MAX_VALUE, true))))
+                .map(bytes -> new RecordBatch().wrap(bytes, 0).baseOffset())
+                .toList();
     }
 
     private static List<Long> evenOffsetsBelow(long endOffset) {

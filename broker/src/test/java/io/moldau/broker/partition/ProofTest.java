@@ -7,6 +7,7 @@ import static io.moldau.broker.partition.PartitionFixture.facts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.Batches;
+import io.moldau.broker.log.Log;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.StrayNote;
 import io.moldau.config.TopicConfig;
@@ -165,6 +166,22 @@ class ProofTest {
         assertSetAside("acknowledged records from offset 0 to 2");
         assertThat(fixture.find(ZERO).log().endOffset()).isZero();
         assertThat(fixture.find(ZERO).role()).isEqualTo(new Role.Follower(5, 0, 2));
+    }
+
+    @Test
+    void aFollowerCopiesOneLeaderAgainOnlyOnce() throws Exception {
+        truncateTo(0);
+        Log copy = fixture.find(ZERO).log();
+        fixture.loopOf(ZERO).execute(() -> {
+            copy.appendAsLeader(Batches.of(3, 1), 5, 0);
+            copy.setHighWatermark(3);
+        });
+        truncateTo(0);
+        assertThat(strays()).hasSize(1);
+        assertThat(fixture.alarms.isRaised("leader-contradicts-itself")).isTrue();
+
+        fixture.follow(ZERO, TOPIC_ID, 6, 2, List.of(2), BOTH);
+        assertThat(fixture.alarms.raised()).isEmpty();
     }
 
     @Test
