@@ -15,6 +15,7 @@ import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,7 +59,8 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
     void applyTo(Controller controller) {
         stored.listen((entity, config) -> {
             if (!entity.kind().isOfClients()) {
-                controller.onConfig(entity, config);
+                // The controller creates or overwrites a node by what it hears here.
+                controller.onConfig(entity, stored.isSubstituted(entity) ? Optional.empty() : config);
             }
         });
     }

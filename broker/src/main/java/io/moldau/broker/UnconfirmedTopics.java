@@ -102,7 +102,7 @@ final class UnconfirmedTopics {
         }
         store.read(StorePaths.topic(topic), read -> {
             if (read.isDone() && read.value().isEmpty() && !configs.has(entity)) {
-                configs.onConfig(entity, Optional.of(marked(Map.of())));
+                configs.substitute(entity, marked(Map.of()));
             }
             done.run();
         });

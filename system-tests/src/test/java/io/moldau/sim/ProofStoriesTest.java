@@ -163,6 +163,21 @@ class ProofStoriesTest {
         world.records().requireOnDisk();
     }
 
+    /** The brokers hold the logs with the settings that they had, which no node has any more. */
+    @Test
+    void aTopicWhoseNodesWereDeletedCanBeCreatedAgain() {
+        startWith(3, 3, Map.of());
+        write();
+        world.invariants().suspend();
+        world.storeMistakes().deleteAll(StorePaths.topic(TOPIC));
+        world.storeMistakes().deleteAll("/config/topics/" + TOPIC);
+        world.broker(Objects.requireNonNull(world.broker(1).broker()).image().controllerId())
+                .kill();
+        world.runFor(10_000);
+        create(1);
+        assertThat(world.zooKeeper().tree().text("/config/topics/" + TOPIC)).contains("retention.ms");
+    }
+
     @Test
     void aStartingBrokerFoundsNoClusterInAnEmptyZooKeeper() {
         startWith(1, 1, Map.of());

@@ -5,9 +5,11 @@ import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.protocol.runtime.ContainedLoop;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
@@ -20,6 +22,9 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     private final Loop loop;
     private final List<ConfigFeed.Listener> listeners = new ArrayList<>();
     private volatile HashPMap<ConfigEntity, Map<String, String>> stored = HashTreePMap.empty();
+
+    /** The entities that have settings here, but no node. */
+    private final Set<ConfigEntity> substituted = new HashSet<>();
 
     private Substitute onMissing = (entity, before) -> Optional.empty();
 
@@ -46,10 +51,20 @@ public final class StoredConfigs implements ConfigFeed.Listener {
         onMissing = substitute;
     }
 
+    /** Puts settings in force for an entity without a node. */
+    public void substitute(ConfigEntity entity, Map<String, String> settings) {
+        apply(entity, Optional.of(settings), true);
+    }
+
+    /** Whether the settings of an entity stand in for a missing node. On the store's loop. */
+    public boolean isSubstituted(ConfigEntity entity) {
+        return substituted.contains(entity);
+    }
+
     /** Drops the substitute for the settings of an entity, unless stored ones have replaced it. */
     public void forget(ConfigEntity entity, Map<String, String> substitute) {
         if (substitute.equals(stored.get(entity))) {
-            apply(entity, Optional.empty());
+            apply(entity, Optional.empty(), false);
         }
     }
 
@@ -70,11 +85,14 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     /** Replaces the settings of an entity with those now stored. */
     @Override
     public void onConfig(ConfigEntity entity, Optional<Map<String, String>> config) {
-        apply(entity, config.or(() -> has(entity) ? onMissing.of(entity, of(entity)) : Optional.empty()));
+        Optional<Map<String, String>> inForce =
+                config.or(() -> has(entity) ? onMissing.of(entity, of(entity)) : Optional.empty());
+        apply(entity, inForce, config.isEmpty() && inForce.isPresent());
     }
 
-    private void apply(ConfigEntity entity, Optional<Map<String, String>> config) {
-        if (config.equals(Optional.ofNullable(stored.get(entity)))) {
+    private void apply(ConfigEntity entity, Optional<Map<String, String>> config, boolean isSubstitute) {
+        boolean changesKind = isSubstitute ? substituted.add(entity) : substituted.remove(entity);
+        if (!changesKind && config.equals(Optional.ofNullable(stored.get(entity)))) {
             return;
         }
         stored = config.isPresent() ? stored.plus(entity, Map.copyOf(config.get())) : stored.minus(entity);
