@@ -56,7 +56,10 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
                 .filter(disk -> !directories.containsKey(disk))
                 .map(Disk::name)
                 .toList();
-        if (brokerId == UNKNOWN && !unreadable.isEmpty()) {
+        if (directories.isEmpty()) {
+            // They may be readable again when the logs are opened, and belong to another cluster.
+            throw new StartupException("no log directory can be used: " + unreadable + " cannot be read");
+        } else if (brokerId == UNKNOWN && !unreadable.isEmpty()) {
             throw new StartupException("the id of this broker may be in " + unreadable
                     + ", which cannot be read: set broker.id, or repair the directory");
         }

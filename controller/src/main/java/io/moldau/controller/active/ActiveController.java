@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -152,15 +153,36 @@ final class ActiveController implements Publisher.Listener {
             List<String> deleting,
             Map<ConfigEntity, Map<String, String>> configs,
             List<StoredTopic> topics) {
-        elected.deposed().stream()
-                .mapToObj(brokers::get)
-                .filter(Objects::nonNull)
-                .forEach(suspects::add);
+        if (elected.deposed().orElse(-1) != context.brokerId()) {
+            elected.deposed().stream()
+                    .mapToObj(brokers::get)
+                    .filter(Objects::nonNull)
+                    .forEach(suspects::add);
+            takeOver(brokers, brokers, deleting, configs, topics);
+            return;
+        }
+        // No controller has seen this broker restart. It leaves the ISRs as any other would, since its files may have
+        // been replaced meanwhile; but not in favour of brokers that were killed with it.
+        Map<Integer, BrokerRegistration> others = new TreeMap<>(brokers);
+        others.remove(context.brokerId());
+        suspects.probe(
+                others.values(),
+                () -> takeOver(
+                        brokers, suspects.without(others).isEmpty() ? brokers : others, deleting, configs, topics));
+    }
+
+    /** @param first the brokers among which the first leaders are elected */
+    private void takeOver(
+            Map<Integer, BrokerRegistration> brokers,
+            Map<Integer, BrokerRegistration> first,
+            List<String> deleting,
+            Map<ConfigEntity, Map<String, String>> configs,
+            List<StoredTopic> topics) {
         ControllerElected change = new ControllerElected(context.brokerId(), elected.epoch());
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "begin of the controller epoch",
-                image -> ControllerFailover.begin(change, suspects.without(brokers), configs, deleting));
+                image -> ControllerFailover.begin(change, suspects.without(first), configs, deleting));
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "all topics",

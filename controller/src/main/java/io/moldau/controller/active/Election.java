@@ -54,6 +54,7 @@ final class Election {
     private final int brokerId;
     private final Listener listener;
     private Role role = new Role.Idle();
+    private boolean wasElected;
 
     /** From this broker's registration to the end of its session. */
     private Lifetime session = new Lifetime();
@@ -278,9 +279,10 @@ final class Election {
     }
 
     private void run(Optional<StoredNode> replaced, StoredNode epochNode) {
+        // The node of an earlier epoch of this process names nobody who has failed.
         OptionalInt deposed = replaced.stream()
                 .mapToInt(Election::controllerId)
-                .filter(id -> id != brokerId)
+                .filter(id -> id != brokerId || !wasElected)
                 .findFirst();
         ElectedEpoch next = new ElectedEpoch(epoch(epochNode) + 1, epochNode.version() + 1, deposed);
         List<StoreOp> ops = new ArrayList<>();
@@ -303,6 +305,7 @@ final class Election {
     }
 
     private void become(Role next) {
+        wasElected |= next instanceof Role.Elected;
         Role before = role;
         if (before.equals(next)) {
             return;

@@ -5,8 +5,11 @@ import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,23 @@ final class Suspects {
         LOG.info("broker {} refuses connections: it counts as dead until it accepts them", broker.id());
         probeLater(broker);
         return true;
+    }
+
+    /** Adds those of some brokers that refuse a connection now, and then runs {@code done}. */
+    void probe(Collection<BrokerRegistration> brokers, Runnable done) {
+        Set<BrokerRegistration> open = new HashSet<>(brokers);
+        if (open.isEmpty()) {
+            done.run();
+        }
+        brokers.forEach(broker -> publisher.probe(broker, lifetime.bind(result -> {
+            if (result == ProbeResult.REFUSED) {
+                add(broker);
+            }
+            open.remove(broker);
+            if (open.isEmpty()) {
+                done.run();
+            }
+        })));
     }
 
     /** Removes the brokers whose registration ended or was replaced. */

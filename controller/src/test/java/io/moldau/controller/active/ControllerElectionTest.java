@@ -3,6 +3,7 @@ package io.moldau.controller.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.store.ControllerNode;
 import io.moldau.controller.store.SessionEvent;
@@ -13,10 +14,12 @@ import io.moldau.protocol.api.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The election of the controller, and the fencing of a former one. */
@@ -164,6 +167,23 @@ class ControllerElectionTest extends ControllerScene {
                         "1 UpdateMetadata controller=1/2 live=[1]",
                         "1 LeaderAndIsr t-0 leader=1/0 isr=[1]",
                         "1 UpdateMetadata controller=1/2 live=[1] t-0 leader=1/0");
+    }
+
+    @ParameterizedTest(name = "the other one is alive: {0}")
+    @CsvSource({"true, 2", "false, 1"})
+    void aRestartedControllerLeavesTheIsrToALivingBroker(boolean alive, int leader) {
+        Node killed = new Node(1).start();
+        Node other = new Node(2).start();
+        killed.create(new NewTopic("t", -1, -1, Map.of(0, List.of(1, 2)), Map.of()));
+        other.store.suspend();
+        killed.store.suspend();
+        Node restarted = new Node(1);
+        if (!alive) {
+            restarted.brokers.refuse(2);
+        }
+        restarted.start();
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state"))
+                .contains("\"leader\":" + leader, "\"isr\":[" + leader + "]");
     }
 
     @Test
