@@ -5,6 +5,7 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.disk.Disk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +32,12 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
      *
      * @param configuredId from the configuration, or −1
      * @param clusterId of the metadata store; null while that is unknown
-     * @throws StartupException if a directory belongs to another broker or cluster, or if the broker's id may be in a
-     *     directory that cannot be read; with the remedies
+     * @throws StartupException if a directory belongs to another broker or cluster, if none can be read, or if the
+     *     broker's id may be in one that cannot; with the remedies
      */
     static BrokerIdentity read(List<Disk> disks, int configuredId, @Nullable String clusterId) {
         Map<Disk, Optional<MetaProperties>> directories = new LinkedHashMap<>();
+        List<String> failures = new ArrayList<>();
         int brokerId = configuredId;
         for (Disk disk : disks) {
             try {
@@ -50,6 +52,7 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
                 throw new StartupException(disk.name() + "/" + e.getMessage(), e);
             } catch (IOException e) {
                 LOG.error("cannot read {}/{}: {}", disk.name(), MetaProperties.NAME, e.toString());
+                failures.add(disk.name() + ": " + e);
             }
         }
         List<String> unreadable = disks.stream()
@@ -58,7 +61,7 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
                 .toList();
         if (directories.isEmpty()) {
             // They may be readable again when the logs are opened, and belong to another cluster.
-            throw new StartupException("no log directory can be used: " + unreadable + " cannot be read");
+            throw new StartupException("no log directory can be used: " + String.join("; ", failures));
         } else if (brokerId == UNKNOWN && !unreadable.isEmpty()) {
             throw new StartupException("the id of this broker may be in " + unreadable
                     + ", which cannot be read: set broker.id, or repair the directory");

@@ -55,6 +55,16 @@ class BrokerIdentityTest {
         assertThat(text(unreadable)).isEqualTo(before);
     }
 
+    /** Otherwise the broker would take any cluster for its own. */
+    @Test
+    void refusesToStartWhileNoDirectoryCanBeRead() {
+        put(unreadable, 7, "c");
+        unreadable.fail("open", new IOException("EIO"));
+        assertThatThrownBy(() -> BrokerIdentity.read(List.of(unreadable), 7, "another"))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll("/disk2", "EIO");
+    }
+
     /** Otherwise the broker would get a new id, and the cluster would lose its replicas in that directory. */
     @Test
     void requiresBrokerIdIfItsDirectoryIsUnreadable() {

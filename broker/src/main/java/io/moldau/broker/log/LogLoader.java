@@ -162,7 +162,7 @@ public final class LogLoader {
         if (stored == null) {
             return false;
         }
-        Predicate<RecordBatch> contradiction = new LeaderEpochs(stored).contradiction(false);
+        Predicate<RecordBatch> contradiction = new LeaderEpochs(stored).contradiction(true);
         long end = Math.min(recoveryPoint, segments.active().endOffset());
         for (int batches = 0; batches < 2; batches++) {
             if (end <= segments.first().baseOffset()
@@ -277,6 +277,7 @@ public final class LogLoader {
             Segment segment = segments.get(i);
             Segment next = segments.after(i);
             if (recovery.isUnsafe(segment, next == null, clean, recoveryPoint)) {
+                long indexed = next == null ? -1 : IndexCheck.lastOffset(context.disk(), context.directory(), segment);
                 CorruptTail corruptTail = recovery.recover(
                         segment,
                         next == null ? Long.MAX_VALUE : next.baseOffset(),
@@ -294,7 +295,7 @@ public final class LogLoader {
                         && next.baseOffset() > cleanedOffset) {
                     corruptTail = lostTail(segment, next);
                 } else if (corruptTail == null && !foundGap && !mayHaveGaps && next != null) {
-                    noteShortSegment(segment, next, quarantine);
+                    noteShortSegment(segment, next, indexed >= segment.endOffset(), quarantine);
                 }
                 if (corruptTail != null) {
                     LOG.warn("{} in {}: {}", context.partition(), context.dir(), corruptTail);
@@ -324,11 +325,20 @@ public final class LogLoader {
         }
     }
 
-    /** A kill shortens no sealed segment, and recovery has just rebuilt the index that would have shown the damage. */
-    private static void noteShortSegment(Segment segment, Segment next, Quarantine quarantine) {
+    /**
+     * A kill shortens no sealed segment. Kafka may have compacted it, though, under an earlier policy.
+     *
+     * @param wasLonger whether the indexes that recovery has just replaced showed more records
+     */
+    private static void noteShortSegment(Segment segment, Segment next, boolean wasLonger, Quarantine quarantine) {
         var gap = new OffsetRange(Math.min(segment.endOffset(), next.baseOffset()), next.baseOffset());
-        if (!quarantine.isAcceptedGap(gap)) {
+        if (quarantine.isAcceptedGap(gap)) {
+            return;
+        }
+        if (wasLonger) {
             quarantine.addMissing(gap);
+        } else {
+            quarantine.suspect(gap);
         }
     }
 

@@ -443,7 +443,9 @@ public final class Replicas {
             // As new: the log is not in a directory that is away.
             var assigned = new AssignedReplica(replica.id(), topicId, ReplicaStatus.NEW, divergence.state());
             replace(assigned, () -> Disposal.setAside(divergence.reason()), error -> {
-                copiedAgainIn.put(replica.id(), divergence.state().leaderEpoch());
+                if (error == ErrorCode.NONE) {
+                    copiedAgainIn.put(replica.id(), divergence.state().leaderEpoch());
+                }
                 done.accept(error);
             });
         });

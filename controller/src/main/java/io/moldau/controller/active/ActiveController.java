@@ -162,13 +162,13 @@ final class ActiveController implements Publisher.Listener {
             return;
         }
         // No controller has seen this broker restart. It leaves the ISRs as any other would, since its files may have
-        // been replaced meanwhile; but not in favour of brokers that were killed with it.
+        // been replaced meanwhile; but not in favour of brokers that may have died with it.
         Map<Integer, BrokerRegistration> others = new TreeMap<>(brokers);
         others.remove(context.brokerId());
-        suspects.probe(
-                others.values(),
-                () -> takeOver(
-                        brokers, suspects.without(others).isEmpty() ? brokers : others, deleting, configs, topics));
+        suspects.probe(others.values(), allKnown -> {
+            boolean yields = allKnown && !suspects.without(others).isEmpty();
+            takeOver(brokers, yields ? others : brokers, deleting, configs, topics);
+        });
     }
 
     /** @param first the brokers among which the first leaders are elected */

@@ -1,9 +1,11 @@
 package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.policy.Decision;
 import io.moldau.controller.policy.Reassignment;
 import io.moldau.controller.policy.ReplicationFactorIncrease;
 import io.moldau.controller.policy.Result;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.HashSet;
@@ -14,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,35 +26,103 @@ final class Reassignments {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reassignments.class);
 
+    private static final Result<Boolean> SUPERSEDED = Result.rejected(
+            ErrorCode.REASSIGNMENT_IN_PROGRESS,
+            "a later request came while no replica that would remain had answered the controller");
+
     private final Decisions decisions;
     private final Set<TopicPartition> running = new LinkedHashSet<>();
     private final Set<TopicPartition> completing = new HashSet<>();
     private final RollCalls rollCalls;
+    private final Set<Request> waiting = new LinkedHashSet<>();
 
     Reassignments(Decisions decisions, RollCalls rollCalls) {
         this.decisions = decisions;
         this.rollCalls = rollCalls;
     }
 
-    /** Runs {@code decision} when no target removes a replica in favour of brokers that may all be dead. */
-    void whenSafe(Map<TopicPartition, Optional<List<Integer>>> targets, Runnable decision) {
-        rollCalls.await(image -> Reassignment.keepers(image, targets), decision);
-    }
-
     /** Serves {@link Controller#reassign}. */
     void request(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        whenSafe(
-                targets,
-                () -> decisions.request(
+        if (waiting.size() >= Decisions.MAX_WAITING) {
+            callback.accept(Optional.empty());
+        } else {
+            begin(targets, decisions::request, callback);
+        }
+    }
+
+    /** Begins reassignments that a tool has written to the store. */
+    void adopt(
+            Map<TopicPartition, Optional<List<Integer>>> targets,
+            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
+        begin(targets, decisions::submit, callback);
+    }
+
+    /** {@link Decisions#request} or {@link Decisions#submit}. */
+    private interface Submission {
+        <R> void add(
+                ControllerEvent kind,
+                String name,
+                Function<ClusterImage, Decision<R>> policy,
+                Consumer<Optional<R>> callback);
+    }
+
+    private void begin(
+            Map<TopicPartition, Optional<List<Integer>>> targets,
+            Submission submission,
+            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
+        // An earlier request that still waits must not overrule this one afterwards.
+        waiting.forEach(earlier -> earlier.open.keySet().removeAll(targets.keySet()));
+        rollCalls.advance();
+        new Request(targets, submission, callback).await();
+    }
+
+    /** Targets that are decided on when none removes a replica in favour of brokers that may all be dead. */
+    private final class Request {
+        private final Set<TopicPartition> partitions;
+        private final Map<TopicPartition, Optional<List<Integer>>> open;
+        private final Submission submission;
+        private final Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback;
+        private boolean isSafe;
+
+        Request(
+                Map<TopicPartition, Optional<List<Integer>>> targets,
+                Submission submission,
+                Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
+            this.partitions = targets.keySet();
+            this.open = new LinkedHashMap<>(targets);
+            this.submission = submission;
+            this.callback = callback;
+        }
+
+        void await() {
+            waiting.add(this);
+            rollCalls.await(image -> Reassignment.keepers(image, open), answered -> {
+                waiting.remove(this);
+                submission.add(
                         ControllerEvent.PARTITION_REASSIGNMENT,
-                        "reassignment of " + targets.size() + " partitions",
-                        image -> Reassignment.request(image, targets),
-                        answer -> {
-                            answer.ifPresent(results -> track(targets.keySet()));
-                            callback.accept(answer);
-                        }));
+                        "reassignment of " + open.size() + " partitions",
+                        image -> {
+                            isSafe = answered.test(image); // decisions ahead of this one may have changed an ISR
+                            return Reassignment.request(image, isSafe ? open : Map.of());
+                        },
+                        this::onDecided);
+            });
+        }
+
+        private void onDecided(Optional<Map<TopicPartition, Result<Boolean>>> answer) {
+            if (answer.isPresent() && !isSafe) {
+                await();
+                return;
+            }
+            answer.ifPresent(results -> track(open.keySet()));
+            callback.accept(answer.map(results -> {
+                Map<TopicPartition, Result<Boolean>> all = new LinkedHashMap<>();
+                partitions.forEach(key -> all.put(key, results.getOrDefault(key, SUPERSEDED)));
+                return all;
+            }));
+        }
     }
 
     /** Continues the reassignments that earlier controllers began. */
@@ -95,7 +167,8 @@ final class Reassignments {
                 .toList();
         if (!complete.isEmpty()) {
             completing.addAll(complete);
-            rollCalls.await(now -> Reassignment.keepers(now, targets(now, complete)), () -> complete(complete));
+            rollCalls.await(
+                    now -> Reassignment.keepers(now, targets(now, complete)), answered -> complete(complete, answered));
         }
     }
 
@@ -105,14 +178,20 @@ final class Reassignments {
         return targets;
     }
 
-    private void complete(List<TopicPartition> partitions) {
+    private void complete(List<TopicPartition> partitions, Predicate<ClusterImage> answered) {
         decisions.submit(
                 ControllerEvent.PARTITION_REASSIGNMENT,
                 "complete the reassignment of " + partitions.size() + " partitions",
-                now -> Reassignment.complete(now, partitions),
+                now -> answered.test(now) ? Reassignment.complete(now, partitions) : Decision.none(false),
                 done -> {
                     partitions.forEach(completing::remove);
-                    done.ifPresent(stored -> LOG.info("reassigned {}", partitions));
+                    done.ifPresent(stored -> {
+                        if (stored) {
+                            LOG.info("reassigned {}", partitions);
+                        } else {
+                            advance(decisions.image());
+                        }
+                    });
                 });
     }
 }

@@ -3,11 +3,13 @@ package io.moldau.controller.active;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.publish.Publisher;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Delays a step until brokers have shown that they are alive. A registration does not show it: it outlasts a power cut
@@ -17,7 +19,7 @@ final class RollCalls {
 
     private final Decisions decisions;
     private final Publisher publisher;
-    private final List<Call> waiting = new ArrayList<>();
+    private final Set<Call> waiting = new LinkedHashSet<>();
 
     RollCalls(Decisions decisions, Publisher publisher) {
         this.decisions = decisions;
@@ -28,8 +30,9 @@ final class RollCalls {
      * Runs {@code next} once one broker of each group has answered, or the controller epoch has ended.
      *
      * @param groups of live brokers, none empty; asked again after each change of the cluster
+     * @param next receives a test of whether the answers suffice for a later image
      */
-    void await(Function<ClusterImage, Set<List<Integer>>> groups, Runnable next) {
+    void await(Function<ClusterImage, Set<List<Integer>>> groups, Consumer<Predicate<ClusterImage>> next) {
         Call call = new Call(groups, next);
         waiting.add(call);
         call.check();
@@ -47,11 +50,11 @@ final class RollCalls {
 
     private final class Call {
         private final Function<ClusterImage, Set<List<Integer>>> groups;
-        private final Runnable next;
+        private final Consumer<Predicate<ClusterImage>> next;
         private final Set<BrokerRegistration> asked = new HashSet<>();
         private final Set<BrokerRegistration> answered = new HashSet<>();
 
-        Call(Function<ClusterImage, Set<List<Integer>>> groups, Runnable next) {
+        Call(Function<ClusterImage, Set<List<Integer>>> groups, Consumer<Predicate<ClusterImage>> next) {
             this.groups = groups;
             this.next = next;
         }
@@ -61,18 +64,21 @@ final class RollCalls {
                 return;
             }
             ClusterImage image = decisions.image();
-            boolean complete = true;
-            for (List<Integer> group : groups.apply(image)) {
-                List<BrokerRegistration> brokers =
-                        group.stream().map(image.brokers()::get).toList();
-                if (brokers.stream().noneMatch(answered::contains)) {
-                    complete = false;
-                    brokers.stream().filter(asked::add).forEach(broker -> ask(image, broker));
-                }
-            }
-            if (complete) {
+            asked.retainAll(image.brokers().values()); // the requests to a suspect are dropped
+            List<BrokerRegistration> missing = missing(image);
+            if (missing.isEmpty()) {
                 finish();
             }
+            missing.stream().filter(asked::add).forEach(broker -> ask(image, broker));
+        }
+
+        /** The members of the groups of which nobody has answered. */
+        private List<BrokerRegistration> missing(ClusterImage image) {
+            return groups.apply(image).stream()
+                    .map(group -> group.stream().map(image.brokers()::get).toList())
+                    .filter(brokers -> brokers.stream().noneMatch(answered::contains))
+                    .flatMap(List::stream)
+                    .toList();
         }
 
         private void ask(ClusterImage image, BrokerRegistration broker) {
@@ -84,7 +90,7 @@ final class RollCalls {
 
         void finish() {
             if (waiting.remove(this)) {
-                next.run();
+                next.accept(image -> missing(image).isEmpty());
             }
         }
     }

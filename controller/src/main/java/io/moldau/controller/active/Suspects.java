@@ -5,12 +5,15 @@ import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,21 +56,35 @@ final class Suspects {
         return true;
     }
 
-    /** Adds those of some brokers that refuse a connection now, and then runs {@code done}. */
-    void probe(Collection<BrokerRegistration> brokers, Runnable done) {
+    /**
+     * Adds those of some brokers that refuse a connection now.
+     *
+     * @param done runs once, and receives whether each of the others has accepted one within {@link #PROBE_MS}
+     */
+    void probe(Collection<BrokerRegistration> brokers, Consumer<Boolean> done) {
         Set<BrokerRegistration> open = new HashSet<>(brokers);
+        List<BrokerRegistration> refusing = new ArrayList<>();
+        Lifetime waiting = new Lifetime();
+        Runnable once = lifetime.bind(waiting.bind(() -> {
+            waiting.end();
+            refusing.forEach(this::add); // no sooner: the return of a suspect needs the state of the cluster
+            done.accept(open.isEmpty());
+        }));
         if (open.isEmpty()) {
-            done.run();
+            once.run();
+            return;
         }
-        brokers.forEach(broker -> publisher.probe(broker, lifetime.bind(result -> {
-            if (result == ProbeResult.REFUSED) {
-                add(broker);
-            }
-            open.remove(broker);
-            if (open.isEmpty()) {
-                done.run();
-            }
-        })));
+        loop.schedule(PROBE_MS, once);
+        for (BrokerRegistration broker : brokers) {
+            publisher.probe(broker, lifetime.bind(waiting.bind((ProbeResult result) -> {
+                if (result == ProbeResult.REFUSED) {
+                    refusing.add(broker);
+                }
+                if (result != ProbeResult.SILENT && open.remove(broker) && open.isEmpty()) {
+                    once.run();
+                }
+            })));
+        }
     }
 
     /** Removes the brokers whose registration ended or was replaced. */

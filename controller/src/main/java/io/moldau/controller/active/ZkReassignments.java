@@ -63,13 +63,7 @@ final class ZkReassignments {
             delete(node.version());
             return;
         }
-        reassignments.whenSafe(
-                targets,
-                () -> decisions.submit(
-                        ControllerEvent.PARTITION_REASSIGNMENT,
-                        "written reassignment of " + targets.size() + " partitions",
-                        image -> Reassignment.request(image, targets),
-                        done -> done.ifPresent(results -> track(node.version(), results))));
+        reassignments.adopt(targets, done -> done.ifPresent(results -> track(node.version(), results)));
     }
 
     private void track(int version, Map<TopicPartition, Result<Boolean>> results) {

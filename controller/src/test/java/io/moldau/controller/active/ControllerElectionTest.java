@@ -169,21 +169,24 @@ class ControllerElectionTest extends ControllerScene {
                         "1 UpdateMetadata controller=1/2 live=[1] t-0 leader=1/0");
     }
 
-    @ParameterizedTest(name = "the other one is alive: {0}")
-    @CsvSource({"true, 2", "false, 1"})
-    void aRestartedControllerLeavesTheIsrToALivingBroker(boolean alive, int leader) {
+    @ParameterizedTest(name = "the other one is {0}")
+    @CsvSource({"alive, 2, 2", "killed, 1, 1", "unreachable, 1, '1,2'"})
+    void aRestartedControllerLeavesTheIsrToALivingBroker(String peer, int leader, String isr) {
         Node killed = new Node(1).start();
         Node other = new Node(2).start();
         killed.create(new NewTopic("t", -1, -1, Map.of(0, List.of(1, 2)), Map.of()));
         other.store.suspend();
         killed.store.suspend();
         Node restarted = new Node(1);
-        if (!alive) {
+        if (peer.equals("killed")) {
             restarted.brokers.refuse(2);
+        } else if (peer.equals("unreachable")) {
+            restarted.brokers.unreachable.add(2);
         }
         restarted.start();
+        scheduler.advance(Suspects.PROBE_MS);
         assertThat(tree.text("/brokers/topics/t/partitions/0/state"))
-                .contains("\"leader\":" + leader, "\"isr\":[" + leader + "]");
+                .contains("\"leader\":" + leader, "\"isr\":[" + isr + "]");
     }
 
     @Test

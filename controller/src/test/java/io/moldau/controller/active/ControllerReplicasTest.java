@@ -159,6 +159,38 @@ class ControllerReplicasTest extends ControllerScene {
     }
 
     @Test
+    void anIsrThatGrowsAheadOfTheDecisionIsNoAnswer() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        Uuid id = topicOn(one, 1, 2);
+        inSync(one, id, 1, 0, 0, 1);
+        one.brokers.silence(2);
+        var grown = new IsrChangeRequest(id, 0, 0, 1, List.of(1, 2), Map.of(), 0);
+        one.controller.changeIsr(1, tree.czxid("/brokers/ids/1"), List.of(grown), answer -> {});
+        one.controller.reassign(Map.of(new TopicPartition("t", 0), Optional.of(List.of(2))), answer -> {});
+        scheduler.runReady();
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"isr\":[1,2]");
+        assertThat(one.brokers.drain()).noneMatch(line -> line.contains("StopReplica"));
+    }
+
+    @Test
+    void aWaitingReassignmentDoesNotOverruleALaterOne() {
+        Node one = new Node(1).start();
+        Node two = new Node(2).start();
+        topicOn(one, 1, 2);
+        one.brokers.silence(2);
+        List<Result<Boolean>> first = new ArrayList<>();
+        one.controller.reassign(
+                Map.of(new TopicPartition("t", 0), Optional.of(List.of(2))),
+                answer -> first.addAll(answer.orElseThrow().values()));
+        assertThat(reassign(one, Optional.of(List.of(2, 1))).value()).isTrue();
+        two.store.expire();
+        scheduler.runReady();
+        assertThat(first).extracting(Result::error).containsExactly(ErrorCode.REASSIGNMENT_IN_PROGRESS);
+        assertThat(tree.text("/brokers/topics/t")).contains("{\"0\":[2,1]}", "\"removing_replicas\":{}");
+    }
+
+    @Test
     void aReassignmentCompletesOnlyWhenATargetAnswers() {
         Node one = new Node(1).start();
         new Node(2).start();

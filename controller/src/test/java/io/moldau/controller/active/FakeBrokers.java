@@ -54,6 +54,9 @@ final class FakeBrokers implements BrokerChannel {
     /** The topic id of all logs of a broker; none unless a test says otherwise. */
     final Map<Integer, Uuid> topicIds = new TreeMap<>();
 
+    /** The brokers whose machines answer no probe. */
+    final Set<Integer> unreachable = new HashSet<>();
+
     /** The brokers that refuse every role, because their logs are of other topics. */
     final Set<Integer> withOtherTopic = new HashSet<>();
 
@@ -121,8 +124,8 @@ final class FakeBrokers implements BrokerChannel {
 
     @Override
     public void probe(BrokerRegistration broker, Consumer<ProbeResult> onResult) {
-        loop.execute(
-                () -> onResult.accept(refusing.contains(broker.id()) ? ProbeResult.REFUSED : ProbeResult.ACCEPTED));
+        ProbeResult otherwise = unreachable.contains(broker.id()) ? ProbeResult.SILENT : ProbeResult.ACCEPTED;
+        loop.execute(() -> onResult.accept(refusing.contains(broker.id()) ? ProbeResult.REFUSED : otherwise));
     }
 
     @Override

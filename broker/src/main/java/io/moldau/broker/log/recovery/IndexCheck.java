@@ -47,6 +47,17 @@ public final class IndexCheck implements Closeable {
         }
     }
 
+    /** The highest offset in the two indexes on disk; -1 if they are empty. */
+    public static long lastOffset(Disk disk, String directory, Segment segment) throws IOException {
+        try (var check = new IndexCheck(disk, directory, segment.baseOffset(), false)) {
+            int offsets = check.offsets.entries();
+            int times = check.times.entries();
+            return Math.max(
+                    offsets == 0 ? -1 : check.offsets.lastOffset(offsets - 1),
+                    times == 0 ? -1 : check.times.offset(times - 1));
+        }
+    }
+
     /** The position in the next entry of the offset index; {@code MAX_VALUE} if there is none. */
     private void readPosition() throws IOException {
         int before = nextPosition;
