@@ -8,16 +8,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The documents for contributors name classes that exist. */
+/** The documents name classes, pages and headings that exist. */
 class DocumentsTest {
 
     private static final Path ROOT = Path.of("..");
@@ -25,8 +30,17 @@ class DocumentsTest {
     /** Names in backticks, such as {@code `Partition`}, and every word that names a test. */
     private static final Pattern CLASS = Pattern.compile("(?<=`)[A-Z]\\w*[a-z]\\w*(?=`)|\\b[A-Z]\\w+(?:Test|IT)\\b");
 
+    /** A link within the repository: its path, and its heading if it has one. */
+    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)# ]*)(?:#([^)]+))?\\)");
+
     @ParameterizedTest
-    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md"})
+    @ValueSource(
+            strings = {
+                "docs/internals/architecture.md",
+                "docs/internals/testing.md",
+                "docs/internals/simulation.md",
+                "docs/CONTRIBUTING.md"
+            })
     void namesClassesThatExist(String document) throws IOException {
         Set<String> named = CLASS.matcher(Files.readString(ROOT.resolve(document)))
                 .results()
@@ -41,13 +55,48 @@ class DocumentsTest {
 
     @Test
     void theTableOfVulnerabilitiesNamesTestsThatExist() throws IOException {
-        List<String> named = CLASS.matcher(Files.readString(ROOT.resolve("config/SECURITY.md")))
+        List<String> named = CLASS.matcher(Files.readString(ROOT.resolve("docs/security/advisories.md")))
                 .results()
                 .map(match -> match.group())
                 .filter(name -> name.matches(".*(Test|IT)"))
                 .toList();
 
         assertThat(named).isNotEmpty().isSubsetOf(classes());
+    }
+
+    @Test
+    void everyLinkLeadsSomewhereAndEveryPageHasOne() throws IOException {
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+            files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+        }
+        Set<Path> linked = new HashSet<>(List.of(pages.get(0)));
+        for (Path page : pages) {
+            for (MatchResult link :
+                    LINK.matcher(Files.readString(page)).results().toList()) {
+                Path target = link.group(1).isEmpty()
+                        ? page
+                        : page.resolveSibling(link.group(1)).normalize();
+                assertThat(target).as("%s in %s", link.group(), page).exists();
+                if (link.group(2) != null) {
+                    assertThat(anchors(target))
+                            .as("%s in %s", link.group(), page)
+                            .contains(link.group(2));
+                }
+                if (!target.equals(page)) {
+                    linked.add(target);
+                }
+            }
+        }
+        assertThat(pages).isSubsetOf(linked);
+    }
+
+    private static List<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.matches("#+ .*"))
+                .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+                .map(heading -> heading.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .toList();
     }
 
     private static Set<String> classes() throws IOException {

@@ -68,7 +68,7 @@ class QueriesIT {
                     "\n3 +orders +3 +[1-9]\\d*\nmoldau: rows of broker 3 are missing: it is not live");
             ask(first, questions.next(), 0, "leader +orders +\\d +3 +[12]\n");
 
-            Files.writeString(cluster.broker(1).directory().resolveSibling("QUERIES.md"), guide.withOutputs(outputs));
+            Files.writeString(cluster.broker(1).directory().resolveSibling("sql.md"), guide.withOutputs(outputs));
         }
     }
 

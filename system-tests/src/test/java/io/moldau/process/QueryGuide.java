@@ -13,7 +13,7 @@ public record QueryGuide(String text) {
     private static final Pattern EXAMPLE = Pattern.compile("(\\$ moldau query \"([^\"]+)\"\n)[^`]*");
 
     public static QueryGuide read() throws IOException {
-        return new QueryGuide(Files.readString(Path.of("../broker/QUERIES.md")));
+        return new QueryGuide(Files.readString(Path.of("../docs/operate/sql.md")));
     }
 
     /** The SQL of the examples, in order. */

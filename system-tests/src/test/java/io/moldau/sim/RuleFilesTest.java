@@ -79,7 +79,7 @@ class RuleFilesTest {
 
     @Test
     void theExampleOfTheGuideWorks() throws IOException {
-        String guide = Files.readString(Path.of("../broker/RULES.md"));
+        String guide = Files.readString(Path.of("../docs/operate/rules.md"));
         world.operator().createTopic("single", 1, 1, Map.of());
         world.operator().createTopic("tmp", 1, 1, Map.of());
         assertThat(alter("shop.rules", guide.split("```prolog", -1)[1].split("```", -1)[0], false))

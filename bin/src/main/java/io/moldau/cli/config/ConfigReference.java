@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code moldau config reference}: writes {@code config/REFERENCE.md} from the key tables. */
+/** {@code moldau config reference}: writes {@code docs/reference/keys.md} from the key tables. */
 @Command(description = "Prints every configuration key with its default and its meaning, as a page in Markdown.")
 public final class ConfigReference implements Callable<Integer> {
 
@@ -31,7 +31,7 @@ public final class ConfigReference implements Callable<Integer> {
     public Integer call() {
         out.println("# Configuration keys");
         out.println();
-        out.println("This page is generated from the key tables: `moldau config reference >config/REFERENCE.md`.");
+        out.println("This page is generated from the key tables: `moldau config reference >docs/reference/keys.md`.");
         out.println(
                 "`moldau config explain KEY` says more about one key, and where its value in a cluster comes from.");
         out.println();

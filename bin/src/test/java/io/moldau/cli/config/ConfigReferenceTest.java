@@ -16,8 +16,8 @@ class ConfigReferenceTest {
 
         assertThat(console.run(ConfigReference::new)).isZero();
 
-        assertThat(Files.readString(Path.of("../config/REFERENCE.md")))
-                .as("written by: bin/moldau config reference >config/REFERENCE.md")
+        assertThat(Files.readString(Path.of("../docs/reference/keys.md")))
+                .as("written by: bin/moldau config reference >docs/reference/keys.md")
                 .isEqualTo(console.out());
     }
 }
