@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -45,6 +46,12 @@ class UnauthenticatedFloodIT {
     private static final long LIVE_HEAP_LIMIT_BYTES = 80L << 20;
     private static final long PAUSE_NS = 2_000_000;
     private static final String TOPIC = "correct-client";
+
+    /** The p99 of an idle machine drifts by more than the limit, so the median of several pairs is judged. */
+    private static final int PAIRS = 5;
+
+    /** The p99 during a flood, and in the quiet time that follows it. */
+    private record Pair(double floodedMs, double quietMs) {}
 
     /** What a connection sends before it falls silent. */
     private record Attack(Listener listener, ByteBuffer bytes) {
@@ -110,9 +117,16 @@ class UnauthenticatedFloodIT {
             for (int i = 0; i < 2; i++) {
                 p99Ms(connected, flood(CONNECTIONS)); // compiles the code of both
             }
-            double floodedMs = p99Ms(connected, flood(CONNECTIONS));
-            // Last, as the compilers would make it look worse.
-            double quietMs = p99Ms(connected, new CompletableFuture<>().completeOnTimeout(true, 15, TimeUnit.SECONDS));
+            List<Pair> pairs = new ArrayList<>();
+            for (int i = 0; i < PAIRS; i++) {
+                double floodedMs = p99Ms(connected, flood(CONNECTIONS));
+                // Second, as the compilers would make it look worse.
+                double quietMs = p99Ms(connected, quiet());
+                pairs.add(new Pair(floodedMs, quietMs));
+            }
+            System.out.println("UnauthenticatedFloodIT: " + pairs);
+            pairs.sort(Comparator.comparingDouble(pair -> pair.floodedMs() / pair.quietMs()));
+            Pair median = pairs.get(PAIRS / 2);
 
             Future<?> more = flood(CONNECTIONS / 4);
             try (var late = producer()) {
@@ -128,10 +142,10 @@ class UnauthenticatedFloodIT {
                     CONNECTIONS_PER_SECOND,
                     heapBytes >> 20,
                     ResidentMemory.bytes(broker.pid()) >> 20,
-                    floodedMs,
-                    quietMs);
+                    median.floodedMs(),
+                    median.quietMs());
             assertThat(heapBytes).isLessThan(LIVE_HEAP_LIMIT_BYTES);
-            assertThat(floodedMs).isLessThan(2 * quietMs);
+            assertThat(median.floodedMs()).isLessThan(2 * median.quietMs());
         }
     }
 
@@ -140,6 +154,13 @@ class UnauthenticatedFloodIT {
                 listeners.client(broker, Listener.SASL_SSL, SecuredListeners.login("PLAIN", SecuredListeners.ADMIN)),
                 new StringSerializer(),
                 new StringSerializer());
+    }
+
+    /** Ends the flood, and lasts as long as one. */
+    private Future<?> quiet() throws IOException {
+        closeFlood();
+        return new CompletableFuture<>()
+                .completeOnTimeout(true, CONNECTIONS / CONNECTIONS_PER_SECOND, TimeUnit.SECONDS);
     }
 
     private static double p99Ms(KafkaProducer<String, String> producer, Future<?> until) throws Exception {
