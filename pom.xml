@@ -16,13 +16,17 @@
 
   <modules>
     <!-- In the order in which they are built: the long way to the system tests first, the others beside it. -->
-    <module>config</module>
+    <module>config/keys</module>
     <module>protocol/generator</module>
     <module>protocol</module>
     <module>controller</module>
     <module>broker</module>
     <module>producer-client</module>
     <module>consumer-client</module>
+    <module>protocol/admin</module>
+    <module>protocol/report</module>
+    <module>broker/server</module>
+    <module>bin/cli</module>
     <module>protocol/compat</module>
     <module>bin</module>
     <module>system-tests/oracle</module>
@@ -126,6 +130,10 @@
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-consumer-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId><version>${project.version}</version></dependency>
 
       <dependency>

@@ -9,22 +9,10 @@
   </parent>
 
   <artifactId>moldau-bin</artifactId>
-  <description>The command line and the launch scripts</description>
+  <description>The launch scripts, and the jar that they start</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-producer-client</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-consumer-client</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <!-- The web console's libraries, served from these jars. -->
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -1,8 +1,8 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.cluster.LogLevels;
+import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.query.SqlEngine;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.protocol.runtime.Alarms;

@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.control.AllocateProducerIdsHandler;
 import io.moldau.broker.api.control.AlterPartitionHandler;
 import io.moldau.broker.api.control.ControlledShutdownHandler;
@@ -16,6 +15,7 @@ import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.control.IsrRequests;
 import io.moldau.broker.control.ProducerIdRequests;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.partition.IsrChanges;

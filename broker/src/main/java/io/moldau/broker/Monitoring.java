@@ -1,19 +1,19 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.fetch.FetchSessionCache;
-import io.moldau.broker.audit.Auditor;
 import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.group.GroupMetric;
-import io.moldau.broker.group.GroupShard;
+import io.moldau.broker.coordinator.group.GroupMetric;
+import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.store.LogStore;
+import io.moldau.broker.maintenance.audit.Auditor;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metrics.BrokerMetrics;
 import io.moldau.broker.metrics.MetricSources;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.store.StoreMetrics;

@@ -1,12 +1,12 @@
 package io.moldau.broker;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.security.TokenGuard;
-import io.moldau.broker.authentication.Listeners;
-import io.moldau.broker.credentials.StoredCredentials;
-import io.moldau.broker.credentials.TokenFeed;
-import io.moldau.broker.credentials.TokenWriter;
+import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.credentials.StoredCredentials;
+import io.moldau.broker.security.credentials.TokenFeed;
+import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TokenConfig;
 import io.moldau.controller.membership.BrokerLifecycle;

@@ -1,6 +1,6 @@
 package io.moldau.broker;
 
-import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.membership.BrokerIds;

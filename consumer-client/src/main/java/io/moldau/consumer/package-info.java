@@ -3,12 +3,14 @@
  * keeps the membership in a group alive. Each thread has its packages:
  *
  * <ul>
- *   <li>the user's thread runs this package and {@link io.moldau.consumer.poll};
- *   <li>the loop runs {@link io.moldau.consumer.fetch} and {@link io.moldau.consumer.group}, which know nothing of the
- * other two.
+ *   <li>the user's thread runs this package: it takes events from the loop, revokes and assigns partitions,
+ *       decompresses and deserializes records, and waits for results;
+ *   <li>the loop runs {@link io.moldau.consumer.fetch} and {@link io.moldau.consumer.group}, which know nothing of this
+ *       one.
  * </ul>
  *
- * <p>The user's thread posts tasks to the loop; the loop answers with events in a queue. Each partition therefore has
+ * <p>The user's thread posts tasks to the loop; the loop answers with events in a queue, the only object that
+ * both threads change. Each partition therefore has
  * two states, the next offset to return and the next offset to fetch. A generation number, which every seek increments,
  * shows which events belong to the current position.
  */

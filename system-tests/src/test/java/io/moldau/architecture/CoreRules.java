@@ -158,13 +158,14 @@ final class CoreRules {
         return resideInAnyPackage(
                         in("config"), in("protocol"), in("controller"), in("broker"), in("producer"), in("consumer"))
                 .and(DescribedPredicate.not(resideInAnyPackage(
+                        in("config.file"),
                         in("protocol.generator"),
                         in("protocol.runtime.system"),
                         in("protocol.security.sasl"),
                         in("protocol.security.system"),
                         in("protocol.transport.netty"),
                         in("broker.log.file"),
-                        in("broker.query.h2"),
+                        in("broker.inspect.query.h2"),
                         in("controller.store.zookeeper"))))
                 .as("are in the core");
     }

@@ -27,12 +27,16 @@ final class LayerRules {
                 moduleDependsOnlyOn("producer", "config", "protocol"),
                 moduleDependsOnlyOn("consumer", "config", "protocol"),
                 moduleDependsOnlyOn("broker", "config", "protocol", "controller"),
+                moduleDependsOnlyOn("admin", "config", "protocol", "controller"),
+                moduleDependsOnlyOn("report", "config", "protocol", "admin", "consumer"),
+                onlyCommandsDependOnCommands(),
                 nothingDependsOnTheGenerator(),
                 brokerPackageDoesNotDependOn("log", "network", "api", "partition", "metadata", "metrics"),
                 brokerPackageDoesNotDependOn("partition", "network", "api"),
                 brokerPackageDoesNotDependOn("metadata", "network", "api", "partition", "log"),
                 brokerPackageDoesNotDependOn("network", "api", "partition", "log", "metadata"),
                 coordinatorsAndReplicationDoNotDependOnHandlers(),
+                theCommitLogDoesNotDependOnWhatExaminesIt(),
                 theBrokerAloneBuildsTheGraph(),
                 theLogDoesNotDependOnTheNetwork(),
                 theLogDoesNotDependOnItsStore(),
@@ -40,8 +44,8 @@ final class LayerRules {
                 policiesArePure(),
                 datalogDependsOnTheJdkAlone(),
                 theConsumersLoopDoesNotDependOnTheUsersThread(),
+                noCycles(),
                 noCyclesBelow("broker"),
-                noCyclesBelow("consumer"),
                 noCyclesBelow("controller"),
                 noCyclesBelow("protocol"));
     }
@@ -56,6 +60,32 @@ final class LayerRules {
                 .onlyDependOnClassesThat(outsideOrIn(allowed))
                 .as(module + " depends only on " + List.of(others))
                 .allowEmptyShould(true);
+    }
+
+    private ArchRule onlyCommandsDependOnCommands() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage(in("cli"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(in("cli"))
+                .as("nothing depends on the command line");
+    }
+
+    private ArchRule theCommitLogDoesNotDependOnWhatExaminesIt() {
+        return noClasses()
+                .that()
+                .resideInAnyPackage(
+                        in("broker.log"),
+                        in("broker.partition"),
+                        in("broker.replication"),
+                        in("broker.coordinator"),
+                        in("broker.control"),
+                        in("broker.network"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(in("broker.inspect"), in("broker.maintenance"))
+                .as("the commit log depends neither on broker.inspect nor on broker.maintenance");
     }
 
     private ArchRule nothingDependsOnTheGenerator() {
@@ -84,12 +114,7 @@ final class LayerRules {
     private ArchRule coordinatorsAndReplicationDoNotDependOnHandlers() {
         return noClasses()
                 .that()
-                .resideInAnyPackage(
-                        in("broker.coordinator"),
-                        in("broker.group"),
-                        in("broker.txn"),
-                        in("broker.replication"),
-                        in("broker.control"))
+                .resideInAnyPackage(in("broker.coordinator"), in("broker.replication"), in("broker.control"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(in("broker.network"), in("broker.api"))
@@ -146,10 +171,10 @@ final class LayerRules {
     private ArchRule datalogDependsOnTheJdkAlone() {
         return classes()
                 .that()
-                .resideInAPackage(in("broker.rules.datalog"))
+                .resideInAPackage(in("broker.inspect.rules.datalog"))
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(in("broker.rules.datalog"), "java..", "org.jspecify..")
+                .resideInAnyPackage(in("broker.inspect.rules.datalog"), "java..", "org.jspecify..")
                 .as("the Datalog engine depends on the JDK alone");
     }
 
@@ -177,10 +202,15 @@ final class LayerRules {
                 .resideInAnyPackage(in("consumer.fetch"), in("consumer.group"), in("consumer.assignor"))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(root + ".consumer", in("consumer.poll"))
+                .resideInAPackage(root + ".consumer")
                 .as("the consumer's loop does not depend on the classes of the user's thread");
     }
 
+    private ArchRule noCycles() {
+        return slices().matching(root + ".(**)").should().beFreeOfCycles().as("the packages form no cycle");
+    }
+
+    /** Counts each package of a module as one with all that lie below it. */
     private ArchRule noCyclesBelow(String module) {
         return slices().matching(root + "." + module + ".(*)..")
                 .should()
@@ -194,7 +224,9 @@ final class LayerRules {
                 Arrays.stream(modules).map(module -> root + "." + module).toList();
         return DescribedPredicate.describe("are not Moldau's or are in " + packages, type -> {
             String name = type.getPackageName();
-            return !isIn(name, root) || packages.stream().anyMatch(allowed -> isIn(name, allowed));
+            // The protocol's Row, under the name that the admin client was released with.
+            boolean isRow = name.equals(root + ".broker.relations");
+            return !isIn(name, root) || isRow || packages.stream().anyMatch(allowed -> isIn(name, allowed));
         });
     }
 

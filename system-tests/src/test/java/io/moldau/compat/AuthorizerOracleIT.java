@@ -3,9 +3,9 @@ package io.moldau.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.acl.AclDecision;
-import io.moldau.broker.acl.AclFeed;
-import io.moldau.broker.acl.AclImage;
+import io.moldau.broker.security.acl.AclDecision;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.acl.AclImage;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.store.AclNode;

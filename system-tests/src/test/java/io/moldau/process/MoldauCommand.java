@@ -3,8 +3,8 @@ package io.moldau.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.Console;
 import io.moldau.cli.Moldau;
+import io.moldau.cli.common.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,8 +2,8 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.ApiPermissions;
-import io.moldau.broker.acl.Permission;
+import io.moldau.broker.security.acl.ApiPermissions;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;

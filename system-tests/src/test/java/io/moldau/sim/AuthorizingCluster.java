@@ -2,8 +2,8 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.ClientConfig;
 import io.moldau.controller.store.AclChangeNode;
 import io.moldau.controller.store.AclNode;

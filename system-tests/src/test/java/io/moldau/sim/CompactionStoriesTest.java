@@ -1,6 +1,6 @@
 package io.moldau.sim;
 
-import io.moldau.broker.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.check.Retained;
 import io.moldau.sim.client.SimCommitter;

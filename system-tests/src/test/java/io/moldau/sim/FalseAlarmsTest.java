@@ -2,7 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.Traced;

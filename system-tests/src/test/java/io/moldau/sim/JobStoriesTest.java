@@ -9,7 +9,7 @@ import io.moldau.broker.jobs.JobStatus;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.segment.SegmentFiles;
-import io.moldau.broker.scan.ScanOption;
+import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterClientQuotasRequest;

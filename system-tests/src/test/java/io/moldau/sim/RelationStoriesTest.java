@@ -3,14 +3,14 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.RelationGraph;
-import io.moldau.broker.query.SqlEngine;
-import io.moldau.broker.query.h2.H2Engine;
-import io.moldau.broker.relations.Gathered;
-import io.moldau.broker.relations.Relation;
+import io.moldau.broker.inspect.query.SqlEngine;
+import io.moldau.broker.inspect.query.h2.H2Engine;
+import io.moldau.broker.inspect.relations.Gathered;
 import io.moldau.broker.relations.Row;
 import io.moldau.config.QueryConfig;
 import io.moldau.process.Limits;
 import io.moldau.process.QueryGuide;
+import io.moldau.protocol.relations.Relation;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimMember;
 import io.moldau.sim.client.SimTransactions;

@@ -1,8 +1,8 @@
 package io.moldau.sim;
 
 import io.moldau.broker.Broker;
-import io.moldau.broker.group.GroupCoordinatorKind;
-import io.moldau.broker.group.GroupIds;
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupIds;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Role;

@@ -4,9 +4,9 @@ import static io.moldau.sim.RuledCluster.LIMIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.RelationGraph;
-import io.moldau.broker.acl.Permission;
-import io.moldau.broker.relations.Gathered;
-import io.moldau.broker.relations.Source;
+import io.moldau.broker.inspect.relations.Gathered;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.controller.store.RulesNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ApiKey;

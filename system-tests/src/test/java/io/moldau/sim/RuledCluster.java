@@ -3,8 +3,8 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.Broker;
-import io.moldau.broker.rules.RuleReport;
-import io.moldau.broker.rules.datalog.Declaration;
+import io.moldau.broker.inspect.rules.RuleReport;
+import io.moldau.broker.inspect.rules.datalog.Declaration;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;

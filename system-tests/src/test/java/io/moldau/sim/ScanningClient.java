@@ -2,7 +2,7 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.scan.ScanOption;
+import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ScanRequest;

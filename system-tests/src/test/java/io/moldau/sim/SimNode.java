@@ -4,7 +4,7 @@ import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
 import io.moldau.broker.api.cluster.LogLevels;
-import io.moldau.broker.query.SqlEngine;
+import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.security.system.SystemSecurity;

@@ -1,6 +1,6 @@
 package io.moldau.sim;
 
-import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.raft.CommittedTree;
 import io.moldau.controller.store.raft.Consensus;

@@ -2,10 +2,10 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.recover.Inventories;
-import io.moldau.broker.recover.Plan;
-import io.moldau.broker.recover.Reconciliation;
-import io.moldau.broker.recover.TreeWrites;
+import io.moldau.broker.maintenance.recover.Inventories;
+import io.moldau.broker.maintenance.recover.Plan;
+import io.moldau.broker.maintenance.recover.Reconciliation;
+import io.moldau.broker.maintenance.recover.TreeWrites;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.StoreOp;

@@ -1,7 +1,7 @@
 package io.moldau.sim;
 
-import io.moldau.broker.group.GroupCoordinatorKind;
-import io.moldau.broker.txn.TransactionCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.chaos.history.Checker;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.Variant.Activity;

@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,11 +1,11 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.AclFeed;
-import io.moldau.broker.acl.ApiPermissions;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
-import io.moldau.broker.txn.FinalizedFeatures;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.acl.ApiPermissions;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;

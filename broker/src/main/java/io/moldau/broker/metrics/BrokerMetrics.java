@@ -1,10 +1,10 @@
 package io.moldau.broker.metrics;
 
 import com.codahale.metrics.MetricRegistry;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.rules.RuleReport;
+import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.network.SocketServer;
-import io.moldau.broker.relations.Source;
-import io.moldau.broker.rules.RuleReport;
-import io.moldau.broker.snapshot.Snapshots;
 import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.runtime.Alarms;

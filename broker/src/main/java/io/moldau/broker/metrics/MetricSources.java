@@ -1,16 +1,16 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.api.fetch.FetchMetric;
-import io.moldau.broker.audit.AuditMetric;
-import io.moldau.broker.group.GroupMetric;
+import io.moldau.broker.coordinator.group.GroupMetric;
+import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
+import io.moldau.broker.coordinator.txn.TransactionVerifier;
+import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.log.store.CleanerState;
+import io.moldau.broker.maintenance.audit.AuditMetric;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.PartitionMetrics;
 import io.moldau.broker.replication.FetcherMetrics;
-import io.moldau.broker.snapshot.BrokerSnapshot;
-import io.moldau.broker.txn.TransactionMarkerSender;
-import io.moldau.broker.txn.TransactionVerifier;
 import io.moldau.config.HostPort;
 import io.moldau.controller.active.ControllerMetrics;
 import io.moldau.controller.publish.ChannelMetrics;

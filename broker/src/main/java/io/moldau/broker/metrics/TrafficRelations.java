@@ -1,16 +1,16 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.acl.Permission;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.metrics.ApiMetrics.Summary;
 import io.moldau.broker.network.ConnectionStatus;
 import io.moldau.broker.network.DeprecatedRequests.Kind;
 import io.moldau.broker.network.ListenerMetrics;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.TopicMetric;
-import io.moldau.broker.relations.Source;
-import io.moldau.broker.relations.Source.Scope;
-import io.moldau.broker.relations.View;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.RequestHeader;
+import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.moldau.broker.network;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.network.DeprecatedRequests.Software;
 import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.produce.ProduceHandler;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.RawClient;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.TestBroker;
 import io.moldau.broker.partition.PartitionFixture;
-import io.moldau.broker.txn.FinalizedFeatures;
-import io.moldau.broker.txn.NoCoordinator;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

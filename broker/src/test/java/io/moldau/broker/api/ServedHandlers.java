@@ -1,11 +1,11 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.security.RefusedApi;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.quota.StoredQuotas;
-import io.moldau.broker.txn.FinalizedFeatures;
+import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;
 import io.moldau.config.QuotaEntity;

@@ -2,7 +2,6 @@ package io.moldau.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ServedHandlers.Answer;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
@@ -12,6 +11,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.QuotaType;

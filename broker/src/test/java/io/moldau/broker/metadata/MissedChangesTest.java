@@ -3,7 +3,7 @@ package io.moldau.broker.metadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.txn.MinIsrIncrease;
+import io.moldau.broker.coordinator.txn.MinIsrIncrease;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;

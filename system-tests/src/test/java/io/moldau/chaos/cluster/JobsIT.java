@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.Console;
 import io.moldau.cli.Moldau;
+import io.moldau.cli.common.Console;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.Cluster;
 import io.moldau.process.Limits;

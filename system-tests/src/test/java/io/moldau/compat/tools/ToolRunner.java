@@ -99,7 +99,7 @@ final class ToolRunner {
             places.add(Path.of(place).toUri().toURL());
         }
         ClassLoader loader = new URLClassLoader(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        Class<?> console = loader.loadClass("io.moldau.cli.Console");
+        Class<?> console = loader.loadClass("io.moldau.cli.common.Console");
         Method run = loader.loadClass("io.moldau.cli.Moldau").getMethod("run", console, String[].class);
         Arrays.stream(tools).forEach(tool -> commands.put(tool, run));
     }

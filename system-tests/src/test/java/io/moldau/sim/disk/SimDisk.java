@@ -1,6 +1,5 @@
 package io.moldau.sim.disk;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -9,6 +8,7 @@ import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
 import io.moldau.broker.log.disk.WritesLostException;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.sim.runtime.ProcessDeath;
 import java.io.FileNotFoundException;

@@ -1,6 +1,6 @@
 package io.moldau.sim.quorum;
 
-import io.moldau.broker.log.quorum.QuorumFiles;
+import io.moldau.broker.control.quorum.QuorumFiles;
 import io.moldau.chaos.store.StoreClient;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.raft.Quorum;

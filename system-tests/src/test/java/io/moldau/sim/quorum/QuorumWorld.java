@@ -1,7 +1,7 @@
 package io.moldau.sim.quorum;
 
+import io.moldau.broker.control.quorum.QuorumFiles;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.quorum.QuorumFiles;
 import io.moldau.chaos.store.StoreHistory;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.ClusterIdNode;

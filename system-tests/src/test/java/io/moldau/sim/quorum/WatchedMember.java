@@ -4,7 +4,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
-import io.moldau.broker.log.quorum.QuorumLog;
+import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.RaftStorage;

@@ -1,7 +1,7 @@
 package io.moldau.broker.api.audit;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.audit.Auditor;
+import io.moldau.broker.maintenance.audit.Auditor;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;

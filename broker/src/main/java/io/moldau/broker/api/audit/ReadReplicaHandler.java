@@ -1,7 +1,7 @@
 package io.moldau.broker.api.audit;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.audit.ReplicaReads;
+import io.moldau.broker.maintenance.audit.ReplicaReads;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.control.Forwarder;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.config.TopicCreationConfig;

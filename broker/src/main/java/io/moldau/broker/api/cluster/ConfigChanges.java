@@ -1,9 +1,9 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;

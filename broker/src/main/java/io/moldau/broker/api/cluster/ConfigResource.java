@@ -1,8 +1,8 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.policy.TopicNames;
 import io.moldau.protocol.api.ApiException;

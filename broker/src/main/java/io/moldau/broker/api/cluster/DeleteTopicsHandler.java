@@ -1,13 +1,14 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.policy.Result;

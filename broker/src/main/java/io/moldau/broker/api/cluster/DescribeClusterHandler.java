@@ -1,10 +1,10 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,12 +1,12 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.ConfigEntry;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.Settings;

@@ -16,6 +16,7 @@ import io.moldau.protocol.message.DescribeQuorumResponse.Node;
 import io.moldau.protocol.message.DescribeQuorumResponse.PartitionData;
 import io.moldau.protocol.message.DescribeQuorumResponse.ReplicaState;
 import io.moldau.protocol.message.DescribeQuorumResponse.TopicData;
+import io.moldau.protocol.message.MetadataLog;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 
@@ -24,12 +25,8 @@ import java.util.List;
  * so the index of the last entry is the log end offset.
  */
 public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumRequest> {
-    private static final String TOPIC = "__cluster_metadata";
-    private static final long UNKNOWN = -1;
 
-    /** The only request that has an answer. */
-    public static final DescribeQuorumRequest REQUEST = new DescribeQuorumRequest(
-            List.of(new DescribeQuorumRequest.TopicData(TOPIC, List.of(new DescribeQuorumRequest.PartitionData(0)))));
+    private static final long UNKNOWN = -1;
 
     private final QuorumCalls calls;
     private final String listener;
@@ -58,8 +55,9 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
         calls.answer(this, request, message, () -> {
             if (!calls.usesQuorum()) {
                 throw QuorumCalls.usesZooKeeper();
-            } else if (!message.equals(REQUEST)) {
-                throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "only " + TOPIC + "-0 has a quorum");
+            } else if (!message.equals(MetadataLog.DESCRIBE)) {
+                throw new ApiException(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "only " + MetadataLog.TOPIC + "-0 has a quorum");
             }
             return calls.requireAdmin()
                     .describe()
@@ -86,7 +84,7 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
                         .toList())
                 .build();
         return DescribeQuorumResponse.builder()
-                .topics(List.of(new TopicData(TOPIC, List.of(partition))))
+                .topics(List.of(new TopicData(MetadataLog.TOPIC, List.of(partition))))
                 .nodes(status.voters().stream()
                         .map(Progress::member)
                         .map(this::node)

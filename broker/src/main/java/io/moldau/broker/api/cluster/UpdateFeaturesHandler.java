@@ -1,8 +1,8 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.txn.FinalizedFeatures;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,7 +1,7 @@
 package io.moldau.broker.api.fetch;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.BrokerRequests;
 import io.moldau.broker.api.LeaderHints;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
@@ -11,6 +11,7 @@ import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.partition.TopicMetric;
 import io.moldau.broker.quota.ReplicationQuota;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.NetworkConfig;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -84,12 +85,12 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             request.respond(FetchResponses.refused(body, request.header().apiVersion(), refusal));
             return;
         }
-        if (replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
+        if (BrokerRequests.replicaId(body) > CONSUMER && !request.access().allows(Permission.CLUSTER_ACTION)) {
             // Refuse before opening a session: follower sessions evict consumer sessions (CVE-2018-1288).
             request.respond(FetchResponses.failedPartitions(body, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return;
         }
-        request.countAlsoAs(replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
+        request.countAlsoAs(BrokerRequests.replicaId(body) > CONSUMER ? "FetchFollower" : "FetchConsumer");
         FetchSessionCache.Owner owner = sessions.ownerOf(body.sessionId(), preferredLoop(body));
         int quotaBytes = request.quotas().admitFetch();
         request.on(owner.loop()).run(() -> {
@@ -107,7 +108,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
      */
     private @Nullable Loop preferredLoop(FetchRequest body) {
         if (body.sessionId() != FetchSessionEpoch.NO_SESSION
-                || replicaId(body) <= CONSUMER
+                || BrokerRequests.replicaId(body) <= CONSUMER
                 || body.topics().isEmpty()) {
             return null;
         }
@@ -123,7 +124,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
     /** A fetch with a replica id moves the high watermark, so only a listener that brokers use accepts it. */
     private ErrorCode refusal(Request request, FetchRequest body) {
-        int replica = replicaId(body);
+        int replica = BrokerRequests.replicaId(body);
         if (replica > CONSUMER) {
             return network.isBetweenBrokers(request.listener())
                     ? ErrorCode.NONE
@@ -134,13 +135,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         return consumer && isolation ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST;
     }
 
-    /** The version decides which of two fields has the id; the other field has its default, "consumer". */
-    public static int replicaId(FetchRequest body) {
-        return body.replicaId() == CONSUMER ? body.replicaState().replicaId() : body.replicaId();
-    }
-
     private static Reader reader(FetchRequest body, int version) {
-        int replica = replicaId(body);
+        int replica = BrokerRequests.replicaId(body);
         if (replica > CONSUMER) {
             return new Reader.Replica(replica, body.replicaState().replicaEpoch());
         }

@@ -1,10 +1,10 @@
 package io.moldau.broker.api.fetch;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.LinkedHashMap;

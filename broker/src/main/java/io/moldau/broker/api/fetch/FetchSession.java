@@ -1,10 +1,10 @@
 package io.moldau.broker.api.fetch;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReadResult;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.api.TopicPartition;

@@ -1,12 +1,12 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.txn.TransactionCoordinatorLookup;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.api.ApiException;

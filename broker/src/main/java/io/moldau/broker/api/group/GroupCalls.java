@@ -1,14 +1,14 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.coordinator.CoordinatorCalls;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.group.GroupCaller;
-import io.moldau.broker.group.GroupIds;
-import io.moldau.broker.group.GroupShard;
+import io.moldau.broker.coordinator.group.GroupCaller;
+import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.api.cluster.InternalTopics;
-import io.moldau.broker.group.GroupIds;
+import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.metadata.TopicMetadata;

@@ -1,9 +1,9 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.OffsetFetchRequest;

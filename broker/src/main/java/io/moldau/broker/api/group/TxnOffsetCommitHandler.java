@@ -2,11 +2,11 @@ package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
-import io.moldau.broker.txn.TransactionVerifier;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,12 +1,12 @@
 package io.moldau.broker.api.jobs;
 
+import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.jobs.JobStatus;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.jobs.Progress;
-import io.moldau.broker.relations.RowCodec;
-import io.moldau.broker.relations.Source;
-import io.moldau.broker.relations.View;
 import io.moldau.protocol.message.DescribeJobsResponse.JobRelation;
+import io.moldau.protocol.relations.RowCodec;
+import io.moldau.protocol.relations.View;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package io.moldau.broker.api.jobs;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.maintenance.scan.ScanPoll;
+import io.moldau.broker.maintenance.scan.Scans;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.scan.ScanPoll;
-import io.moldau.broker.scan.Scans;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.jobs;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.maintenance.scan.ReplicaScanner;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.scan.ReplicaScanner;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;

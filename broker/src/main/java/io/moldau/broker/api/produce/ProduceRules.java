@@ -1,9 +1,9 @@
 package io.moldau.broker.api.produce;
 
-import io.moldau.broker.acl.Access;
-import io.moldau.broker.acl.Permission;
-import io.moldau.broker.api.cluster.InternalTopics;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.partition.AppendReply;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;

@@ -1,9 +1,8 @@
 package io.moldau.broker.api.query;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.relations.Catalog;
-import io.moldau.broker.relations.Relation;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
@@ -11,6 +10,7 @@ import io.moldau.protocol.message.DescribeRelationsRequest;
 import io.moldau.protocol.message.DescribeRelationsResponse;
 import io.moldau.protocol.message.DescribeRelationsResponse.DescribedColumn;
 import io.moldau.protocol.message.DescribeRelationsResponse.DescribedRelation;
+import io.moldau.protocol.relations.Relation;
 import io.moldau.protocol.runtime.Loop;
 
 /** Answers which relations there are, with their columns and meanings. An API of Moldau's own. */

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.query;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.inspect.relations.LocalFragments;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.relations.LocalFragments;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;

@@ -1,12 +1,12 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.InternalTopics;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.DeletionReply;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;

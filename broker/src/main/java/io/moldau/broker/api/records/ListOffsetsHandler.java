@@ -1,6 +1,5 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.Duplicates;
 import io.moldau.broker.api.records.PartitionCalls.Call;
@@ -9,6 +8,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Reader;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,11 +1,11 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OffsetForLeaderEpochRequest;

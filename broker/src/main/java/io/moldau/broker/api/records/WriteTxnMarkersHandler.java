@@ -1,13 +1,13 @@
 package io.moldau.broker.api.records;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionMarker;
-import io.moldau.broker.txn.FinalizedFeatures;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

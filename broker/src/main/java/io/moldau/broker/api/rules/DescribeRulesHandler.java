@@ -1,12 +1,12 @@
 package io.moldau.broker.api.rules;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.inspect.rules.RuleReport;
+import io.moldau.broker.inspect.rules.Rules;
+import io.moldau.broker.inspect.rules.datalog.Declaration;
+import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.rules.RuleReport;
-import io.moldau.broker.rules.Rules;
-import io.moldau.broker.rules.datalog.Declaration;
-import io.moldau.broker.rules.datalog.Derived;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.rules;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.inspect.rules.LocalChanges;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.rules.LocalChanges;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;

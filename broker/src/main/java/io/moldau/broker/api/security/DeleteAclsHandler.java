@@ -1,9 +1,9 @@
 package io.moldau.broker.api.security;
 
-import io.moldau.broker.acl.AclFeed;
-import io.moldau.broker.acl.AclImage;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.acl.AclImage;
 import io.moldau.controller.store.AclNode;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.security;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,9 +1,9 @@
 package io.moldau.broker.api.security;
 
-import io.moldau.broker.acl.Permission;
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.credentials.TokenFeed;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.DescribeDelegationTokenRequest;

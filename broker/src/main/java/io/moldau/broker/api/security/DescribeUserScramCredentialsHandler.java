@@ -2,8 +2,8 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.Duplicates;
-import io.moldau.broker.credentials.ScramUsers;
 import io.moldau.broker.network.Request;
+import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

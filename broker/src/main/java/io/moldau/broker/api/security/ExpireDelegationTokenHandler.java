@@ -1,8 +1,8 @@
 package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.credentials.TokenWriter;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ExpireDelegationTokenRequest;

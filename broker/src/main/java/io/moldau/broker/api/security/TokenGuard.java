@@ -2,9 +2,9 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.GuardedHandler;
-import io.moldau.broker.credentials.TokenFeed;
-import io.moldau.broker.credentials.TokenWriter;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.credentials.TokenFeed;
+import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.config.TokenConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;

@@ -1,8 +1,8 @@
 package io.moldau.broker.api.stray;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.maintenance.stray.StrayChanges;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.stray.StrayChanges;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AlterStrayRequest;

@@ -2,9 +2,9 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.coordinator.txn.InitProducerIdResult;
 import io.moldau.broker.network.Request;
-import io.moldau.broker.txn.FinalizedFeatures;
-import io.moldau.broker.txn.InitProducerIdResult;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;

@@ -2,9 +2,9 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.coordinator.CoordinatorCalls;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.txn.TransactionCoordinator;
+import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.txn.TransactionCoordinator;
-import io.moldau.broker.txn.TransactionCoordinatorLookup;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.function.Consumer;
 

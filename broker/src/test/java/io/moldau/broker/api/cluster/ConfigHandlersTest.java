@@ -3,9 +3,9 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.TopicConfigs;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;

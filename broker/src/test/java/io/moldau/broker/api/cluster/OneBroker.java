@@ -1,13 +1,13 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.authentication.Listeners;
-import io.moldau.broker.authentication.SecurityChanges;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.FakeSasl;
+import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;

@@ -3,9 +3,9 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;

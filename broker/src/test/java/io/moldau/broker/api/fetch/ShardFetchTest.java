@@ -6,12 +6,12 @@ import static io.moldau.broker.partition.PartitionFixture.TOPIC_ID;
 import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.security.Principal;

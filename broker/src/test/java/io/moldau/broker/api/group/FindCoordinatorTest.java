@@ -3,12 +3,12 @@ package io.moldau.broker.api.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.Access;
 import io.moldau.broker.api.cluster.AutoCreation;
-import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.api.cluster.OneBroker;
+import io.moldau.broker.coordinator.topics.InternalTopics;
+import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.broker.txn.TransactionCoordinatorLookup;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.policy.NewTopic;

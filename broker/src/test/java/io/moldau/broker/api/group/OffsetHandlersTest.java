@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.ProcessorTime;
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.broker.api.cluster.InternalTopics;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.group.GroupCoordinatorKind;
-import io.moldau.broker.group.GroupShard;
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.config.BrokerConfig;

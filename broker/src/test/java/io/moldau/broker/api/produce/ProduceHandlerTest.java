@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.api.ServedHandlers.Answer;
+import io.moldau.broker.coordinator.txn.NoCoordinator;
+import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.partition.PartitionFixture;
-import io.moldau.broker.txn.NoCoordinator;
-import io.moldau.broker.txn.TransactionVerifier;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;

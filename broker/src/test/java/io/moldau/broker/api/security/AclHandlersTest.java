@@ -2,8 +2,8 @@ package io.moldau.broker.api.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ServedHandlers;
+import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.protocol.api.ErrorCode;

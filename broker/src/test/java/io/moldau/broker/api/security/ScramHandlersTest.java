@@ -5,15 +5,15 @@ import static io.moldau.protocol.security.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.broker.credentials.ScramUsers;
-import io.moldau.broker.credentials.StoredCredentials;
-import io.moldau.broker.credentials.TokenFeed;
 import io.moldau.broker.metadata.StoredConfigs;
+import io.moldau.broker.security.credentials.StoredCredentials;
+import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.config.TokenConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;

@@ -2,10 +2,10 @@ package io.moldau.broker.api.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.acl.AclFeed;
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.broker.credentials.TokenFeed;
-import io.moldau.broker.credentials.TokenWriter;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.credentials.TokenFeed;
+import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.TokenConfig;
 import io.moldau.controller.store.StoreFixture;

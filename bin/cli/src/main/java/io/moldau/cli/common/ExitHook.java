@@ -1,0 +1,23 @@
+package io.moldau.cli.common;
+
+/**
+ * While this is open, a signal that ends the process (SIGTERM, Ctrl-C) first runs an action, on a thread of its own.
+ */
+public final class ExitHook implements AutoCloseable {
+
+    private final Thread thread;
+
+    public ExitHook(String name, Runnable action) {
+        this.thread = new Thread(action, name);
+        Runtime.getRuntime().addShutdownHook(thread);
+    }
+
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(thread);
+        } catch (IllegalStateException e) {
+            // The process is ending already, and the action runs.
+        }
+    }
+}

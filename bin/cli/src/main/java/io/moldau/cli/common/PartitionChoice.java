@@ -1,0 +1,60 @@
+package io.moldau.cli.common;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.TopicDescription;
+import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.TopicFinder;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Partitions as a user names them: {@code orders} for all partitions of a topic, {@code orders:0,3} for some.
+ *
+ * @param numbers empty for all
+ */
+public record PartitionChoice(String topic, List<Integer> numbers) {
+
+    private static final String NUMBERS = "\\d{1,9}(,\\d{1,9})*";
+
+    /**
+     * Parses one choice.
+     *
+     * @throws Failure when it is invalid
+     */
+    public static PartitionChoice parse(String text) {
+        int colon = text.indexOf(':'); // topic names have no colon
+        if (colon < 0) {
+            return new PartitionChoice(text, List.of());
+        }
+        String numbers = text.substring(colon + 1);
+        if (!numbers.matches(NUMBERS)) {
+            throw new Failure("'" + text + "' is not a list of partitions: use topic or topic:0,1");
+        }
+        return new PartitionChoice(
+                text.substring(0, colon),
+                Arrays.stream(numbers.split(",", -1)).map(Integer::valueOf).toList());
+    }
+
+    /**
+     * The chosen partitions of the cluster.
+     *
+     * @throws Failure when the topic or a partition does not exist
+     */
+    public List<TopicPartition> find(Admin admin) {
+        return of(TopicFinder.find(admin, topic));
+    }
+
+    /** Like {@link #find}, for a topic that is already described. */
+    public List<TopicPartition> of(TopicDescription found) {
+        List<Integer> all =
+                found.partitions().stream().map(PartitionDescription::partition).toList();
+        for (int number : numbers) {
+            if (!all.contains(number)) {
+                throw new Failure(topic + " has no partition " + number + ", only 0 to " + (all.size() - 1));
+            }
+        }
+        return (numbers.isEmpty() ? all : numbers)
+                .stream().map(number -> new TopicPartition(topic, number)).toList();
+    }
+}

@@ -1,0 +1,56 @@
+package io.moldau.cli.common;
+
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process's output, buffered and in UTF-8. Remembers why a write failed, which a {@link PrintStream} does not expose.
+ */
+public final class StandardOutput extends PrintStream {
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    private final Target target;
+
+    public StandardOutput(OutputStream file) {
+        this(new Target(file));
+    }
+
+    private StandardOutput(Target target) {
+        super(new BufferedOutputStream(target, BUFFER_BYTES), false, StandardCharsets.UTF_8);
+        this.target = target;
+    }
+
+    /** Why a write failed. Empty if none did, or if a reader such as {@code head} has closed the pipe. */
+    public Optional<String> writeError() {
+        return Optional.ofNullable(target.failure)
+                .map(failure -> String.valueOf(failure.getMessage()))
+                .filter(reason -> !reason.toLowerCase(Locale.ROOT).contains("broken pipe"));
+    }
+
+    private static final class Target extends FilterOutputStream {
+
+        private @Nullable IOException failure;
+
+        Target(OutputStream file) {
+            super(file);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int count) throws IOException {
+            try {
+                out.write(bytes, from, count);
+            } catch (IOException e) {
+                failure = failure == null ? e : failure;
+                throw e;
+            }
+        }
+    }
+}

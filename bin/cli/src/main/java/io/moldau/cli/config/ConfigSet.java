@@ -1,0 +1,86 @@
+package io.moldau.cli.config;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.ConfigResource;
+import io.moldau.admin.Futures;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.FormatOption;
+import io.moldau.config.BrokerOverrides;
+import io.moldau.config.KeyTable;
+import io.moldau.config.TopicConfig;
+import io.moldau.report.Format;
+import io.moldau.report.Json;
+import io.moldau.report.TopicFinder;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code moldau config set}. */
+@Command(
+        description = {
+            "Changes the dynamic settings of a topic, a broker, or all brokers: all of them or,",
+            "if one is invalid, none. moldau config explain <key> says what a change needs."
+        })
+public final class ConfigSet extends AdminCommand {
+
+    @Parameters(paramLabel = "<key=value>", arity = "0..*", description = "Settings to change")
+    private Map<String, String> set = new LinkedHashMap<>();
+
+    @Option(
+            names = "--unset",
+            paramLabel = "<key>",
+            split = ",",
+            description = "Removes a setting, so that the next source applies; may be repeated")
+    private Set<String> unset = new LinkedHashSet<>();
+
+    @Mixin
+    private ResourceOption resource = new ResourceOption();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    /** A command that writes to {@code console}. */
+    public ConfigSet(Console console, AdminFactory admins) {
+        super(console, admins);
+    }
+
+    @Override
+    protected void run(Admin admin, Console console) {
+        ConfigResource subject = resource.get();
+        KeyTable table = KeyFinder.table(subject);
+        set.keySet().forEach(key -> KeyFinder.check(table, key));
+        unset.forEach(key -> KeyFinder.check(table, key));
+        if (set.isEmpty() && unset.isEmpty()) {
+            throw new Failure("nothing to change: name a <key=value> or --unset <key>");
+        }
+        if (subject.type() == ConfigResource.Type.TOPIC) {
+            TopicFinder.find(admin, subject.name());
+        }
+        Futures.await(admin.configs().alter(subject, set, unset));
+        set.forEach((key, value) ->
+                caveat(table, key, value).ifPresent(text -> console.err().println("moldau: " + text)));
+        if (format.format() == Format.JSON) {
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put("resource", subject.type().name().toLowerCase(java.util.Locale.ROOT));
+            result.put("name", subject.name());
+            result.put("set", set);
+            result.put("unset", unset);
+            Json.print(result, console.out());
+        } else {
+            console.out().println("Changed the configuration of " + subject + ".");
+        }
+    }
+
+    private static Optional<String> caveat(KeyTable table, String key, String value) {
+        return table == KeyTable.topic() ? TopicConfig.withoutEffect(key, value) : BrokerOverrides.caveatOf(key);
+    }
+}

@@ -1,0 +1,139 @@
+package io.moldau.cli.diagnosis;
+
+import io.moldau.admin.Admin;
+import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.ZooKeeperOptions;
+import io.moldau.config.ClientConfig;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
+import io.moldau.report.Format;
+import io.moldau.report.Json;
+import io.moldau.report.Pause;
+import io.moldau.report.health.Check;
+import io.moldau.report.health.DiskCheck;
+import io.moldau.report.health.EndpointCheck;
+import io.moldau.report.health.FactCollector;
+import io.moldau.report.health.Facts;
+import io.moldau.report.health.Finding;
+import io.moldau.report.health.GroupCheck;
+import io.moldau.report.health.HealthCheck;
+import io.moldau.report.health.MachineCheck;
+import io.moldau.report.health.MachineFacts;
+import io.moldau.report.health.QuorumCheck;
+import io.moldau.report.health.SetupCheck;
+import io.moldau.report.health.ZooKeeperCheck;
+import io.moldau.report.health.ZooKeeperFacts;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code moldau doctor}. */
+@Command(
+        description = {
+            "Examines the cluster from this machine, as a client sees it. For each thing that is wrong,",
+            "or will go wrong, it says what it is, why it matters and what to do. It changes nothing.",
+            "Exit code: 0 without findings, 1 with findings or if the cluster cannot be reached."
+        })
+public final class Doctor implements Callable<Integer> {
+
+    /** Every rule: a new constant in one of these enums is all that a new check needs. */
+    public static final List<Check> CHECKS = checks();
+
+    @Mixin
+    private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
+
+    @Option(names = "--local", description = "Examine this machine and the brokers that run on it as well")
+    private boolean local;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    private final Console console;
+    private final AdminFactory admins;
+    private final InstantSource clock;
+    private final Pause pause;
+
+    /** A command that writes to {@code console}; {@code clock} is compared with the clocks of the brokers. */
+    public Doctor(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
+        this.console = console;
+        this.admins = admins;
+        this.clock = clock;
+        this.pause = pause;
+    }
+
+    private static List<Check> checks() {
+        List<Check> all = new ArrayList<>();
+        for (Check[] checks : new Check[][] {
+            HealthCheck.values(),
+            EndpointCheck.values(),
+            SetupCheck.values(),
+            DiskCheck.values(),
+            GroupCheck.values(),
+            ZooKeeperCheck.values(),
+            QuorumCheck.values(),
+            MachineCheck.values()
+        }) {
+            all.addAll(List.of(checks));
+        }
+        return List.copyOf(all);
+    }
+
+    @Override
+    public Integer call() {
+        try (Admin admin = admins.apply(cluster.properties(console))) {
+            FactCollector collector = new FactCollector(admin, clock, pause);
+            Facts facts = collector.collectAll(isRemote(cluster.bootstrap(console)));
+            ZkEnsemble ensemble = zooKeeper.ensemble();
+            ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
+            MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
+            List<Finding> findings = Check.examine(facts.with(nodes, machine), CHECKS);
+            collector.gaps().forEach(gap -> console.err().println("moldau: " + gap));
+            print(facts, findings, collector.gaps());
+            return findings.isEmpty() ? 0 : 1;
+        }
+    }
+
+    /** Whether a bootstrap server is another machine than this. */
+    private static boolean isRemote(String bootstrap) {
+        return ClientConfig.of(Map.of("bootstrap.servers", bootstrap)).bootstrapServers().stream()
+                .anyMatch(server -> {
+                    try {
+                        return !InetAddress.getByName(server.host()).isLoopbackAddress();
+                    } catch (UnknownHostException e) {
+                        return false;
+                    }
+                });
+    }
+
+    private void print(Facts facts, List<Finding> findings, List<String> gaps) {
+        if (format.format() == Format.JSON) {
+            Map<String, Object> document = new LinkedHashMap<>();
+            document.put("findings", Finding.maps(findings));
+            document.put("not_examined", gaps);
+            Json.print(document, console.out());
+        } else {
+            FindingPrinter.print(findings, console);
+            console.err()
+                    .println(
+                            findings.isEmpty()
+                                    ? "Nothing is wrong with " + facts.summary()
+                                    : findings.size()
+                                            + (findings.size() == 1 ? " finding in " : " findings in ")
+                                            + facts.summary());
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.moldau.cli.group;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.GroupDescription;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.PartitionChoice;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.GroupFinder;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * New committed offsets for a group without members.
+ *
+ * @param isNewGroup whether the group does not exist yet
+ * @param offsets by partition
+ */
+public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets) {
+
+    /**
+     * The new offset of one partition.
+     *
+     * @param asked the offset that the user asked for, which may be outside the log
+     */
+    public record NewOffset(ResetRange log, long asked) {
+
+        /** The nearest offset in the log. */
+        public long offset() {
+            return log.clamp(asked);
+        }
+    }
+
+    /**
+     * Looks up the offsets, and changes nothing.
+     *
+     * @param topics as {@link PartitionChoice} reads them; empty for all partitions with committed offsets
+     * @throws Failure if the group has members, or there is nothing to reset
+     */
+    public static OffsetReset plan(Admin admin, String name, List<String> topics, ResetTarget target) {
+        GroupDescription group = Futures.await(admin.groups().describe(name));
+        if (!group.members().isEmpty()) {
+            throw GroupDelete.notEmpty(group);
+        }
+        if (group.isDead() && topics.isEmpty()) {
+            throw GroupFinder.missing(admin, name);
+        }
+        List<ResetRange> logs = logs(admin, name, topics);
+        Map<TopicPartition, Long> asked = target.offsets(logs, admin.logs());
+        return new OffsetReset(
+                name,
+                group.isDead(),
+                logs.stream()
+                        .map(log -> new NewOffset(log, asked.getOrDefault(log.partition(), log.end())))
+                        .toList());
+    }
+
+    private static List<ResetRange> logs(Admin admin, String name, List<String> topics) {
+        Map<TopicPartition, Long> committed = Futures.await(admin.groups().committed(name));
+        Collection<TopicPartition> partitions = new TreeSet<>(committed.keySet());
+        if (!topics.isEmpty()) {
+            partitions.clear();
+            topics.forEach(
+                    topic -> partitions.addAll(PartitionChoice.parse(topic).find(admin)));
+        }
+        if (partitions.isEmpty()) {
+            throw new Failure("group " + name + " has no committed offsets: choose the partitions with --topic");
+        }
+        Map<TopicPartition, Long> starts =
+                Futures.await(admin.logs().starts(partitions)).all();
+        Map<TopicPartition, Long> ends =
+                Futures.await(admin.logs().ends(partitions)).all();
+        return partitions.stream()
+                .map(partition -> {
+                    Long start = starts.get(partition);
+                    Long end = ends.get(partition);
+                    if (start == null || end == null) {
+                        throw new Failure(partition + " does not exist or has no leader: choose other "
+                                + "partitions with --topic");
+                    }
+                    return new ResetRange(partition, committed.get(partition), start, end);
+                })
+                .toList();
+    }
+
+    /** Commits the offsets. */
+    public void commit(Admin admin) {
+        Map<TopicPartition, Long> chosen = new TreeMap<>();
+        offsets.forEach(each -> chosen.put(each.log().partition(), each.offset()));
+        try {
+            Futures.await(admin.groups().commit(group, chosen));
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.UNKNOWN_MEMBER_ID) { // a consumer has joined in the meantime
+                throw GroupDelete.notEmpty(GroupFinder.find(admin, group));
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.moldau.cli.kafka;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.ClusterDescription.BrokerDescription;
+import io.moldau.admin.Futures;
+import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.MemberDescription;
+import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.Untrusted;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kafka-consumer-groups}. */
+@Command(description = "Lists, describes, resets and deletes consumer groups, with the options of Kafka's tool.")
+public final class KafkaConsumerGroups extends KafkaCommand {
+
+    private static final Pattern TYPES =
+            Pattern.compile("(?i)|\\s*(classic|consumer)(\\s*,\\s*(classic|consumer))*\\s*");
+
+    /** What to do: exactly one. */
+    static final class Action {
+        @Option(names = "--list", description = "Print the names of the groups")
+        private boolean list;
+
+        @SuppressWarnings("UnusedVariable") // the default when the others are not given
+        @Option(names = "--describe", description = "Print the lag, the members or the state of groups")
+        private boolean describe;
+
+        @Option(names = "--reset-offsets", description = "Change the committed offsets of a group without members")
+        private boolean reset;
+
+        @Option(names = "--delete-offsets", description = "Delete the committed offsets of a group in some topics")
+        private boolean deleteOffsets;
+
+        @Option(names = "--delete", description = "Delete groups without members")
+        private boolean delete;
+    }
+
+    @ArgGroup(multiplicity = "1")
+    private Action action = new Action();
+
+    @Option(names = "--group", paramLabel = "<group>", description = "The group; may be repeated")
+    private List<String> groups = new ArrayList<>();
+
+    @Option(names = "--all-groups", description = "Every group")
+    private boolean allGroups;
+
+    @SuppressWarnings("UnusedVariable") // the default
+    @Option(names = "--offsets", description = "With --describe: the lag in each partition, as without it")
+    private boolean offsets;
+
+    @Option(names = "--members", description = "With --describe: the members")
+    private boolean members;
+
+    @Option(names = "--verbose", description = "With --members: their partitions, too")
+    private boolean verbose;
+
+    @Option(
+            names = "--state",
+            arity = "0..1",
+            fallbackValue = "",
+            paramLabel = "<states>",
+            description = "With --describe: the state. With --list: the states, or only groups in one of these")
+    private @Nullable String state;
+
+    @Option(
+            names = "--type",
+            arity = "0..1",
+            fallbackValue = "",
+            paramLabel = "<types>",
+            description = "With --list: the types, or only groups of one of these: classic, consumer")
+    private @Nullable String type;
+
+    @Option(names = "--timeout", paramLabel = "<ms>", description = "How long to wait for a response")
+    private @Nullable String timeoutMs;
+
+    @Mixin
+    private OffsetOptions offsetOptions = new OffsetOptions();
+
+    /** A command that writes to {@code console}. */
+    public KafkaConsumerGroups(Console console, AdminFactory admins) {
+        super(console, admins);
+    }
+
+    @Override
+    void addTo(Map<String, String> properties, Console console) {
+        if (timeoutMs != null) {
+            properties.put("request.timeout.ms", timeoutMs);
+        }
+    }
+
+    @Override
+    int run(Admin admin, Console console) {
+        if (action.list) {
+            PartialResult<List<GroupListing>> found =
+                    Futures.await(admin.groups().list());
+            list(found.found(), console.out());
+            found.checkComplete();
+            return 0;
+        }
+        if (allGroups == !groups.isEmpty()) {
+            throw new Failure("choose either --group or --all-groups");
+        }
+        List<String> chosen = allGroups
+                ? Futures.await(admin.groups().list()).all().stream()
+                        .map(GroupListing::group)
+                        .toList()
+                : groups;
+        if (action.delete) {
+            return delete(admin, chosen, console.out()) ? 0 : 1;
+        }
+        if (action.deleteOffsets) {
+            if (chosen.size() != 1) {
+                throw new Failure("--delete-offsets needs one --group");
+            }
+            return offsetOptions.delete(admin, chosen.get(0), console.out()) ? 0 : 1;
+        }
+        if (action.reset) {
+            return offsetOptions.reset(admin, chosen, console) ? 0 : 1;
+        }
+        int missing = 0;
+        for (String group : chosen) {
+            missing += describe(admin, group, console) ? 0 : 1;
+        }
+        return missing == 0 ? 0 : 1;
+    }
+
+    private void list(List<GroupListing> found, PrintStream out) {
+        if (type != null && !TYPES.matcher(type).matches()) {
+            throw new Failure("--type " + type + " is not a list of these: classic, consumer");
+        }
+        List<GroupListing> wanted = found.stream()
+                .filter(group -> isIn(state, group.state()) && isIn(type, group.type()))
+                .toList();
+        if (state == null && type == null) {
+            wanted.forEach(group -> out.println(Untrusted.visible(group.group())));
+            return;
+        }
+        List<String> titles = new ArrayList<>(List.of("GROUP"));
+        if (type != null) {
+            titles.add("TYPE");
+        }
+        if (state != null) {
+            titles.add("STATE");
+        }
+        int[] widths = new int[titles.size()];
+        Arrays.fill(widths, 20);
+        widths[0] = 25;
+        Columns columns = new Columns(widths, titles.toArray(String[]::new));
+        for (GroupListing group : wanted) {
+            List<Object> row = new ArrayList<>(List.of(group.group()));
+            if (type != null) {
+                row.add(
+                        group.type().equals("classic")
+                                ? "Classic"
+                                : group.type().equals("consumer") ? "Consumer" : "Unknown");
+            }
+            if (state != null) {
+                row.add(group.state());
+            }
+            columns.row(row.toArray());
+        }
+        columns.print(out);
+    }
+
+    /** Whether a comma-separated list contains the value, ignoring case; a null or empty list matches everything. */
+    private static boolean isIn(@Nullable String list, String value) {
+        return list == null
+                || list.isEmpty()
+                || Arrays.stream(list.split(",", -1))
+                        .anyMatch(each -> each.strip().equalsIgnoreCase(value));
+    }
+
+    /** Returns whether all groups were deleted. */
+    private static boolean delete(Admin admin, List<String> groups, PrintStream out) {
+        Map<String, String> failed = new TreeMap<>();
+        List<String> deleted = new ArrayList<>();
+        for (String group : groups) {
+            try {
+                Futures.await(admin.groups().delete(group));
+                deleted.add("'" + Untrusted.visible(group) + "'");
+            } catch (ApiException e) {
+                failed.put(group, ErrorNames.describe(e));
+            }
+        }
+        if (failed.isEmpty()) {
+            out.println("Deletion of requested consumer groups (" + String.join(", ", deleted) + ") was successful.");
+            return true;
+        }
+        out.println("\nError: Deletion of some consumer groups failed:");
+        failed.forEach((group, reason) ->
+                out.println("* Group '" + Untrusted.visible(group) + "' could not be deleted due to: " + reason));
+        if (!deleted.isEmpty()) {
+            out.println("\nThese consumer groups were deleted successfully: " + String.join(", ", deleted));
+        }
+        return false;
+    }
+
+    /** Returns whether the group exists. */
+    private boolean describe(Admin admin, String name, Console console) {
+        GroupDescription group = Futures.await(admin.groups().describe(name));
+        String shown = Untrusted.visible(name);
+        if (group.isDead()) {
+            console.out().println("\nError: Consumer group '" + shown + "' does not exist.");
+        } else if (group.members().isEmpty()) {
+            console.err().println("\nConsumer group '" + shown + "' has no active members.");
+        } else if (!group.listing().state().equals("Stable")) {
+            console.err().println("\nWarning: Consumer group '" + shown + "' is rebalancing.");
+        }
+        Columns columns = members ? members(group) : state != null ? state(admin, group) : offsets(admin, group);
+        if (!group.isDead() || members) {
+            console.out().println();
+            columns.print(console.out());
+        }
+        return !group.isDead();
+    }
+
+    private static Columns offsets(Admin admin, GroupDescription group) {
+        String name = group.listing().group();
+        Map<TopicPartition, Long> committed = Futures.await(admin.groups().committed(name));
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+        group.members().forEach(member -> member.assignment().forEach(each -> owners.put(each, member)));
+        TreeSet<TopicPartition> all = new TreeSet<>(committed.keySet());
+        all.addAll(owners.keySet());
+        Map<TopicPartition, Long> ends = Futures.await(admin.logs().ends(all)).all();
+        Columns columns = new Columns(
+                new int[] {15, 15, 10, 15, 15, 15, 15, 15, 0},
+                "GROUP",
+                "TOPIC",
+                "PARTITION",
+                "CURRENT-OFFSET",
+                "LOG-END-OFFSET",
+                "LAG",
+                "CONSUMER-ID",
+                "HOST",
+                "CLIENT-ID");
+        for (TopicPartition each : all) {
+            Long offset = committed.get(each);
+            Long end = ends.get(each);
+            MemberDescription owner = owners.get(each);
+            columns.row(
+                    name,
+                    each.topic(),
+                    each.partition(),
+                    offset,
+                    end,
+                    offset == null || end == null ? null : (Long) (end - offset),
+                    owner == null ? null : owner.memberId(),
+                    owner == null ? null : owner.host(),
+                    owner == null ? null : owner.clientId());
+        }
+        return columns;
+    }
+
+    private Columns members(GroupDescription group) {
+        boolean hasStatic = group.members().stream().anyMatch(member -> member.instanceId() != null);
+        List<String> titles = new ArrayList<>(List.of("GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"));
+        if (hasStatic) {
+            titles.add(2, "GROUP-INSTANCE-ID");
+        }
+        titles.add(verbose ? "ASSIGNMENT" : "");
+        int[] widths = new int[titles.size()];
+        Arrays.fill(widths, 15);
+        widths[widths.length - 1] = 0;
+        Columns columns = new Columns(widths, titles.toArray(String[]::new));
+        for (MemberDescription member : group.members()) {
+            List<Object> row = new ArrayList<>(List.of(
+                    group.listing().group(),
+                    member.memberId(),
+                    member.host(),
+                    member.clientId(),
+                    member.assignment().size()));
+            if (hasStatic) {
+                row.add(2, member.instanceId() == null ? "" : member.instanceId());
+            }
+            row.add(verbose ? assignment(member) : "");
+            columns.row(row.toArray());
+        }
+        return columns;
+    }
+
+    /** Such as {@code orders(0,1), payments(0)}. */
+    private static String assignment(MemberDescription member) {
+        return member.assignment().stream()
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic,
+                        TreeMap::new,
+                        Collectors.mapping(each -> Integer.toString(each.partition()), Collectors.joining(","))))
+                .entrySet()
+                .stream()
+                .map(topic -> topic.getKey() + "(" + topic.getValue() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Columns state(Admin admin, GroupDescription group) {
+        int id = group.listing().coordinator();
+        String coordinator = Futures.await(admin.cluster()).brokers().stream()
+                .filter(broker -> broker.id() == id)
+                .map(KafkaConsumerGroups::address)
+                .findFirst()
+                .orElse("");
+        Columns columns = new Columns(
+                new int[] {25, 25, 20, 15, 0}, "GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS");
+        columns.row(
+                group.listing().group(),
+                coordinator + "  (" + id + ")",
+                group.protocol(),
+                group.listing().state(),
+                group.members().size());
+        return columns;
+    }
+
+    private static String address(BrokerDescription broker) {
+        return broker.host() + ":" + broker.port();
+    }
+}

@@ -1,0 +1,254 @@
+package io.moldau.cli.kafka;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.UnreachableException;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.PartitionChoice;
+import io.moldau.cli.group.OffsetReset;
+import io.moldau.cli.group.OffsetReset.NewOffset;
+import io.moldau.cli.group.ResetTarget;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.NotFoundException;
+import io.moldau.report.Untrusted;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+
+/** The options of {@code kafka-consumer-groups --reset-offsets} and {@code --delete-offsets}. */
+final class OffsetOptions {
+
+    private static final String FIELD = "(\"(?:[^\"]++|\"\")++\"|[^\",]+)";
+
+    /** A line of a file with offsets; a group may come first. */
+    private static final Pattern CSV_LINE = Pattern.compile("(?:" + FIELD + ",)?" + FIELD + ",(\\d{1,9}),(\\d{1,18})");
+
+    /** Names that need no quotes in a CSV file; Kafka's tool quotes all longer ones. */
+    private static final Pattern UNQUOTED = Pattern.compile("[^\\x00-,\\\\]{1,24}");
+
+    /** The reset target: exactly one. */
+    static final class Target {
+        @Option(names = "--to-earliest", description = "To the oldest record")
+        private boolean earliest;
+
+        @Option(names = "--to-latest", description = "To the next record")
+        private boolean latest;
+
+        @Option(names = "--to-current", description = "To the committed offset, or to the nearest one that exists")
+        private boolean current;
+
+        @Option(names = "--to-offset", paramLabel = "<offset>", description = "To this offset")
+        private @Nullable Long offset;
+
+        @Option(names = "--shift-by", paramLabel = "<n>", description = "By this many offsets; backwards if negative")
+        private @Nullable Long shift;
+
+        @Option(
+                names = "--to-datetime",
+                paramLabel = "<time>",
+                description = "To the first record from then on: 2026-11-01T10:00:00.000")
+        private @Nullable String time;
+
+        @Option(names = "--by-duration", paramLabel = "<duration>", description = "To this long ago: PT1H30M")
+        private @Nullable String duration;
+
+        @Option(
+                names = "--from-file",
+                paramLabel = "<file>",
+                description = "To the offsets that --export has printed: lines of topic,partition,offset, with"
+                        + " the group before them if there are several")
+        private @Nullable Path file;
+    }
+
+    @ArgGroup
+    private @Nullable Target target;
+
+    @Option(
+            names = "--topic",
+            paramLabel = "<topic[:n,n]>",
+            description = "The topic, or some of its partitions; may be repeated")
+    private List<String> topics = new ArrayList<>();
+
+    @Option(names = "--all-topics", description = "Every partition with a committed offset")
+    private boolean allTopics;
+
+    @Option(names = "--execute", description = "Commit the new offsets")
+    private boolean execute;
+
+    @Option(names = "--dry-run", description = "Only print them, as without --execute")
+    private boolean dryRun;
+
+    @Option(names = "--export", description = "Print them as CSV")
+    private boolean export;
+
+    /** Returns whether all groups could be reset. */
+    boolean reset(Admin admin, List<String> groups, Console console) {
+        Map<String, Map<TopicPartition, Long>> plans =
+                target == null || target.file == null ? null : plans(target.file, groups);
+        if (plans == null && allTopics == !topics.isEmpty()) {
+            throw new Failure("choose either --topic or --all-topics");
+        }
+        if (execute && dryRun) {
+            throw new Failure("choose either --execute or --dry-run");
+        }
+        ResetTarget chosen = plans == null ? chosen() : null;
+        Columns columns = new Columns(new int[] {30, 30, 10, 15}, "GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
+        boolean isDone = true;
+        for (String group : groups) {
+            List<NewOffset> offsets;
+            try {
+                offsets = reset(admin, group, chosen, plans == null ? Map.of() : plans.getOrDefault(group, Map.of()));
+            } catch (Failure | NotFoundException | ApiException | UnreachableException e) {
+                // Continues with the other groups, and prints the offsets of each that succeeds.
+                console.out().println("\nError: " + Untrusted.visible(String.valueOf(e.getMessage())));
+                isDone = false;
+                continue;
+            }
+            for (NewOffset each : offsets) {
+                TopicPartition partition = each.log().partition();
+                if (export) {
+                    console.out()
+                            .println((groups.size() > 1 ? csv(group) + "," : "") + csv(partition.topic()) + ","
+                                    + partition.partition() + "," + each.offset());
+                }
+                columns.row(group, partition.topic(), partition.partition(), each.offset());
+            }
+        }
+        console.out().println();
+        if (!export) {
+            columns.print(console.out());
+        }
+        return isDone;
+    }
+
+    /**
+     * Plans the new offsets of a group, and commits them with {@code --execute}.
+     *
+     * @param chosen null to take them from {@code planned}
+     */
+    private List<NewOffset> reset(
+            Admin admin, String group, @Nullable ResetTarget chosen, Map<TopicPartition, Long> planned) {
+        String state = Futures.await(admin.groups().describe(group)).listing().state();
+        if (!state.equals("Empty") && !state.equals("Dead")) {
+            throw new Failure("Assignments can only be reset if the group '" + group
+                    + "' is inactive, but the current state is " + state + ".");
+        }
+        if (chosen == null && planned.isEmpty()) {
+            throw new Failure("No reset plan for group " + group + " found");
+        }
+        OffsetReset reset = chosen != null
+                ? OffsetReset.plan(admin, group, topics, chosen)
+                : OffsetReset.plan(
+                        admin,
+                        group,
+                        planned.keySet().stream()
+                                .map(each -> each.topic() + ":" + each.partition())
+                                .toList(),
+                        new ResetTarget.Chosen(planned));
+        if (execute) {
+            reset.commit(admin);
+        }
+        return reset.offsets();
+    }
+
+    private static String csv(String name) {
+        return UNQUOTED.matcher(name).matches() ? name : "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+
+    private static String unquoted(String field) {
+        return field.startsWith("\"") ? field.substring(1, field.length() - 1).replace("\"\"", "\"") : field;
+    }
+
+    /** The offsets in a file, by group. */
+    private static Map<String, Map<TopicPartition, Long>> plans(Path file, List<String> groups) {
+        List<String> lines;
+        try {
+            lines = Files.readAllLines(file);
+        } catch (IOException e) {
+            throw new Failure("cannot read " + file + ": " + e, e);
+        }
+        Map<String, Map<TopicPartition, Long>> plans = new TreeMap<>();
+        for (String line : lines) {
+            Matcher parts = CSV_LINE.matcher(line);
+            if (!parts.matches() || (parts.group(1) == null && groups.size() != 1)) {
+                throw new Failure("'" + line + "' in " + file + " does not have the form "
+                        + (groups.size() == 1 ? "" : "group,") + "topic,partition,offset");
+            }
+            plans.computeIfAbsent(
+                            parts.group(1) == null ? groups.get(0) : unquoted(parts.group(1)), group -> new TreeMap<>())
+                    .put(
+                            new TopicPartition(unquoted(parts.group(2)), Integer.parseInt(parts.group(3))),
+                            Long.parseLong(parts.group(4)));
+        }
+        return plans;
+    }
+
+    /** Deletes the committed offsets in the chosen topics; returns whether all are gone. */
+    boolean delete(Admin admin, String group, PrintStream out) {
+        if (topics.isEmpty()) {
+            throw new Failure("--delete-offsets needs --topic");
+        }
+        List<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> PartitionChoice.parse(topic).find(admin).stream())
+                .toList();
+        Map<TopicPartition, ApiException> refused = new TreeMap<>();
+        String name = Untrusted.visible(group);
+        try {
+            refused.putAll(Futures.await(admin.groups().deleteOffsets(group, partitions)));
+            out.println(
+                    refused.isEmpty()
+                            ? "Request succeed for deleting offsets with topic " + String.join(", ", topics) + " group "
+                                    + name
+                            : "\nError: Encounter some partition level error, see the follow-up details:");
+        } catch (ApiException e) {
+            out.println("\nError: "
+                    + (e.error() == ErrorCode.GROUP_ID_NOT_FOUND
+                            ? "'" + name + "' does not exist."
+                            : "Encounter some unknown error: " + e.error()));
+            partitions.forEach(partition -> refused.put(partition, e));
+        }
+        Columns columns = new Columns(new int[] {30, 15, 15}, "TOPIC", "PARTITION", "STATUS");
+        for (TopicPartition each : partitions) {
+            ApiException reason = refused.get(each);
+            columns.row(
+                    each.topic(), each.partition(), reason == null ? "Successful" : "Error: :" + reason.getMessage());
+        }
+        out.println();
+        columns.print(out);
+        return refused.isEmpty();
+    }
+
+    private ResetTarget chosen() {
+        if (target == null) {
+            throw new Failure("--reset-offsets needs a target, such as --to-earliest or --to-offset");
+        }
+        if (target.shift != null) {
+            return new ResetTarget.ShiftBy(target.shift);
+        }
+        String text = target.earliest
+                ? "earliest"
+                : target.latest
+                        ? "latest"
+                        : target.current
+                                ? "current"
+                                : target.offset != null
+                                        ? target.offset.toString()
+                                        : target.time != null ? target.time : String.valueOf(target.duration);
+        return ResetTarget.parse(text, Instant.now(), ZoneId.of("UTC"));
+    }
+}

@@ -1,0 +1,76 @@
+package io.moldau.cli.placement;
+
+import io.moldau.admin.Admin;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.placement.Plan.Move;
+import io.moldau.report.Pause;
+import java.time.InstantSource;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The base of commands that plan moves for one broker, show the plan, and carry it out on request. */
+abstract class BrokerPlanCommand extends AdminCommand {
+
+    @Parameters(paramLabel = "<id>", description = "Id of the broker")
+    private int broker;
+
+    @Option(names = "--execute", description = "Carry out the plan")
+    private boolean execute;
+
+    @Mixin
+    private MoveOptions options = new MoveOptions();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    private final InstantSource clock;
+    private final Pause pause;
+
+    BrokerPlanCommand(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
+        super(console, admins);
+        this.clock = clock;
+        this.pause = pause;
+    }
+
+    /** Whether a partition that is moving already, to and from these brokers, belongs to the command's work. */
+    abstract boolean isAffected(int id, List<Integer> adding, List<Integer> removing);
+
+    /** Changes the layout, or fails if the cluster does not allow the change. */
+    abstract void plan(Layout layout, int id);
+
+    /** The message for an empty plan. */
+    abstract String nothingToDo(int id);
+
+    /** The message at the end. */
+    abstract String done(int id);
+
+    @Override
+    protected final void run(Admin admin, Console console) {
+        Layout layout = Layout.of(admin);
+        List<Move> moving =
+                layout.ongoingMoves((partition, each) -> isAffected(broker, each.adding(), each.removing()));
+        plan(layout, broker);
+        Plan plan = layout.plan();
+        plan.print(format.format(), execute, console.out());
+        if (!moving.isEmpty()) {
+            console.err().println(moving.size() + " more partitions are moving already.");
+        }
+        if (plan.isEmpty() && moving.isEmpty()) {
+            console.err().println(nothingToDo(broker));
+        } else if (!execute) {
+            console.err().println("This is a dry run: " + plan.summary() + "; --execute begins.");
+        }
+        if (execute) {
+            PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
+            mover.removeLeftovers();
+            if (mover.run(plan, moving, options)) {
+                console.err().println(done(broker));
+            }
+        }
+    }
+}

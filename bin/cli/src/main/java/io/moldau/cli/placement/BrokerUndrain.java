@@ -1,0 +1,49 @@
+package io.moldau.cli.placement;
+
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.report.Pause;
+import java.time.InstantSource;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code moldau broker undrain}. */
+@Command(
+        description = {
+            "Gives a broker its fair share, after drain or when it is new: first replicas of the",
+            "brokers that have more than the average, by bytes and by number, then leadership.",
+            "After drain --leaders-only it has its replicas still, and only leads again.",
+            "Only shows the plan, unless --execute is given. The plan depends on nothing but the",
+            "cluster as it is: anyone may run it, and after an interruption run it again."
+        })
+public final class BrokerUndrain extends BrokerPlanCommand {
+
+    /** A command that writes to {@code console}. */
+    public BrokerUndrain(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
+        super(console, admins, clock, pause);
+    }
+
+    @Override
+    boolean isAffected(int broker, List<Integer> adding, List<Integer> removing) {
+        return adding.contains(broker);
+    }
+
+    @Override
+    void plan(Layout layout, int broker) {
+        if (!layout.isAlive(broker)) {
+            throw new Failure("broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
+        }
+        BrokerMoves.giveShare(layout, broker);
+    }
+
+    @Override
+    String nothingToDo(int broker) {
+        return "Broker " + broker + " has its share already.";
+    }
+
+    @Override
+    String done(int broker) {
+        return "Broker " + broker + " has its share.";
+    }
+}

@@ -1,0 +1,171 @@
+package io.moldau.cli.placement;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.UnreachableException;
+import io.moldau.cli.common.ExitHook;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.placement.Plan.Move;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.Pause;
+import io.moldau.report.Quantity;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Carries out a {@link Plan} and waits for its end. The cluster itself moves the replicas: when this process ends
+ * early, the move goes on, and with it the throttle, which the next command removes.
+ */
+final class PlanExecutor {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final long REPORT_MS = 5000;
+
+    /** Each failure may take as long as a request's timeout. */
+    private static final int MAX_FAILURES = 10;
+
+    /** The partition has its preferred leader, or has been deleted during the move. */
+    private static final Set<ErrorCode> NOTHING_TO_ELECT =
+            Set.of(ErrorCode.ELECTION_NOT_NEEDED, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
+    private final Admin admin;
+    private final Throttle throttle;
+    private final PrintStream err;
+    private final InstantSource clock;
+    private final Pause pause;
+
+    /** @param err receives the progress */
+    PlanExecutor(Admin admin, PrintStream err, InstantSource clock, Pause pause) {
+        this.admin = admin;
+        this.throttle = new Throttle(admin, err);
+        this.err = err;
+        this.clock = clock;
+        this.pause = pause;
+    }
+
+    /** Removes the throttle of a move that completed after its command had exited. */
+    void removeLeftovers() {
+        if (throttle.removeLeftovers()) {
+            err.println("Removed the throttle that an earlier move had left.");
+        }
+    }
+
+    /**
+     * Carries out a plan; waits until the replicas are copied, unless the options say otherwise, and lets the preferred
+     * leaders take over.
+     *
+     * @param earlier moves that have begun already, to throttle and to wait for as well
+     * @return whether there were moves and they have completed
+     * @throws Failure if the controller refuses a partition, or a preferred leader does not take over, after the others
+     *     have moved
+     */
+    boolean run(Plan plan, List<Move> earlier, MoveOptions options) {
+        List<Move> moves = new ArrayList<>(earlier);
+        moves.addAll(plan.moves());
+        boolean isCopying = moves.stream().anyMatch(Move::isCopying);
+        Long limit = options.throttle();
+        boolean isThrottled = limit != null && isCopying;
+        if (limit != null && isThrottled) {
+            throttle.apply(moves, limit);
+        }
+        Map<TopicPartition, List<Integer>> targets = plan.targets();
+        Map<TopicPartition, ApiException> refused =
+                targets.isEmpty() ? Map.of() : Futures.await(admin.partitions().reassign(targets));
+        refused.forEach((partition, reason) -> err.println("moldau: " + partition + ": " + reason.getMessage()));
+        moves.removeIf(move -> refused.containsKey(move.partition()));
+        boolean isAwaited = options.isWaiting() || !isCopying;
+        int notElected = 0;
+        if (isAwaited) {
+            await(moves, isThrottled);
+            notElected = elect(moves);
+            throttle.removeLeftovers();
+        } else if (!moves.isEmpty()) {
+            err.println("The move has begun. " + followUpHint(isThrottled));
+        }
+        if (!refused.isEmpty()) {
+            throw new Failure("the controller refused " + refused.size() + " of "
+                    + plan.moves().size() + " partitions");
+        }
+        if (notElected > 0) {
+            throw new Failure(
+                    (notElected == 1 ? "1 partition keeps its leader" : notElected + " partitions keep their leader")
+                            + " for now; run this again when their first replicas are in sync");
+        }
+        return isAwaited && !moves.isEmpty();
+    }
+
+    private String followUpHint(boolean isThrottled) {
+        return "moldau partition reassign --list shows what is left"
+                + (isThrottled ? ", and removes the throttle at the end." + throttle.leftoverWarning() : ".");
+    }
+
+    @SuppressWarnings("try") // used only for its close
+    private void await(List<Move> moves, boolean isThrottled) {
+        Map<TopicPartition, List<Integer>> adding = new HashMap<>();
+        moves.forEach(move -> adding.put(move.partition(), move.adding()));
+        long startMs = clock.millis();
+        long reportMs = startMs;
+        CopyProgress progress = new CopyProgress(adding, startMs);
+        Runnable notice = () -> err.println("The move goes on without this command. " + followUpHint(isThrottled));
+        try (ExitHook hook = new ExitHook("interrupted", notice)) {
+            for (int left = countLeft(adding.keySet()); left > 0; left = countLeft(adding.keySet())) {
+                if (clock.millis() >= reportMs) {
+                    err.println(progress.describe(
+                            left, Futures.await(admin.logs().directories()).found(), clock.millis()));
+                    // A move of hours needs fewer lines.
+                    reportMs = clock.millis() + Math.max(REPORT_MS, (clock.millis() - startMs) / 10);
+                }
+                pause.sleep(POLL);
+            }
+        }
+        if (!adding.isEmpty()) {
+            err.println("Moved " + (adding.size() == 1 ? "1 partition" : adding.size() + " partitions") + " in "
+                    + Quantity.duration(clock.millis() - startMs) + ".");
+        }
+    }
+
+    /** Tries again when the controller or a broker has just died: a move may take hours. */
+    private int countLeft(Set<TopicPartition> partitions) {
+        for (int failures = 1; ; failures++) {
+            try {
+                Set<TopicPartition> left = new HashSet<>(
+                        Futures.await(admin.partitions().reassignments()).keySet());
+                left.retainAll(partitions);
+                return left.size();
+            } catch (ApiException | UnreachableException e) {
+                if (failures == MAX_FAILURES) {
+                    throw e;
+                }
+                err.println("moldau: " + e.getMessage() + "; trying again");
+                pause.sleep(Duration.ofMillis(REPORT_MS));
+            }
+        }
+    }
+
+    /**
+     * Lets the preferred leaders take over, which some controllers do only after minutes.
+     *
+     * @return the number of preferred leaders that were not elected
+     */
+    private int elect(List<Move> moves) {
+        if (moves.isEmpty()) {
+            return 0;
+        }
+        Map<TopicPartition, ApiException> refused = new TreeMap<>(Futures.await(admin.partitions()
+                .elect(moves.stream().map(Move::partition).distinct().toList(), false)));
+        refused.values().removeIf(reason -> NOTHING_TO_ELECT.contains(reason.error()));
+        refused.forEach((partition, reason) ->
+                err.println("moldau: " + partition + " keeps its leader: " + reason.getMessage()));
+        return refused.size();
+    }
+}

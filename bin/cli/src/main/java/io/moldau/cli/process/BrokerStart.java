@@ -1,0 +1,71 @@
+package io.moldau.cli.process;
+
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.file.ConfigProviders;
+import io.moldau.config.file.PropertiesFile;
+import io.moldau.server.BrokerLauncher;
+import io.moldau.server.logging.LogSetup;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code moldau broker start}. */
+@Command(description = "Runs a broker in this process until it is stopped.")
+public final class BrokerStart implements Callable<Integer> {
+
+    @Parameters(paramLabel = "<server.properties>", description = "Its configuration")
+    private Path file = Path.of("");
+
+    @Option(names = "--override", paramLabel = "<key=value>", description = "Overrides the file; may be repeated")
+    private List<String> overrides = new ArrayList<>();
+
+    private final Console console;
+    private final BrokerLauncher launcher;
+
+    /** A command that starts brokers with {@code launcher}. */
+    public BrokerStart(Console console, BrokerLauncher launcher) {
+        this.console = console;
+        this.launcher = launcher;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        BrokerConfig config = BrokerConfig.of(
+                ConfigProviders.resolve(BrokerConfig.merged(read(file), overrides), console.environment()));
+        new BrokerRun(console, launcher, LogSetup.Audience.BROKER)
+                .run(
+                        config,
+                        (broker, startUp) -> LoggerFactory.getLogger(BrokerStart.class)
+                                .info(
+                                        "broker {} is ready after {} ms; advertised listeners: {}",
+                                        broker.id(),
+                                        startUp.toMillis(),
+                                        broker.advertised()));
+        return 0;
+    }
+
+    /** Reads the file as Kafka does: in ISO-8859-1, where every byte is a character. */
+    private static Properties read(Path file) {
+        try {
+            return PropertiesFile.read(file, StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException e) {
+            throw new Failure("there is no file " + file + "; config/server.properties is an example", e);
+        } catch (AccessDeniedException e) {
+            throw new Failure("cannot read " + file + ": permission denied", e);
+        } catch (IOException e) {
+            throw new Failure("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+}

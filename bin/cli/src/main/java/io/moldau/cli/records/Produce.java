@@ -1,0 +1,217 @@
+package io.moldau.cli.records;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.ExitHook;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.records.RecordWriter.Outgoing;
+import io.moldau.report.records.Header;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code moldau produce}: each line of standard input becomes a record. */
+@Command(
+        description = {
+            "Writes each line of standard input to a topic, and says at the end how many records were stored.",
+            "To a person who types the lines it prints where each record is: topic-partition@offset."
+        })
+public final class Produce implements Callable<Integer> {
+
+    private static final int MAX_LINE_BYTES = 100 << 20;
+
+    /** How long a user at a terminal may have to wait for the error that a topic does not exist and is not created. */
+    private static final String MAX_BLOCK_MS = "10000";
+
+    @Parameters(paramLabel = "<topic>", description = "Topic to write to")
+    private String topic = "";
+
+    @Option(
+            names = {"-k", "--key-separator"},
+            paramLabel = "<text>",
+            description = "Separates key and value in a line")
+    private @Nullable String keySeparator;
+
+    @Option(names = "--null", paramLabel = "<text>", description = "A line with this value becomes a tombstone")
+    private @Nullable String nullMarker;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "<name=value>",
+            converter = HeaderConverter.class,
+            description = "A header of every record; may be repeated, also with the same name")
+    private List<Header> headers = new ArrayList<>();
+
+    @Option(
+            names = "--line-headers",
+            description = "Each line begins with headers of its record, name:value,name:value, and a tab")
+    private boolean lineHeaders;
+
+    @Option(names = "--partition", paramLabel = "<n>", description = "Write to this partition, whatever the key")
+    private @Nullable Integer partition;
+
+    @Option(names = "--acks", paramLabel = "<0|1|all>", description = "Acknowledgements to wait for (default: all)")
+    private @Nullable String acks;
+
+    @Option(
+            names = {"-z", "--compression"},
+            paramLabel = "<codec>",
+            description = "none, gzip, snappy, lz4 or zstd (default: none)")
+    private @Nullable String compression;
+
+    @Option(
+            names = {"-X", "--property"},
+            paramLabel = "<property=value>",
+            description = "Sets another producer property; may be repeated")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "Print partition and offset of each record")
+    private boolean verbose;
+
+    @Option(
+            names = {"-q", "--quiet"},
+            description = "Print failures only")
+    private boolean quiet;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    /** Parses {@link Header}s. */
+    static final class HeaderConverter implements ITypeConverter<Header> {
+        @Override
+        public Header convert(String text) {
+            int end = text.indexOf('=');
+            if (end < 0) {
+                throw new TypeConversionException("'" + text + "' is not <name=value>");
+            }
+            return new Header(text.substring(0, end), text.substring(end + 1).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private final Console console;
+    private final AdminFactory admins;
+    private final RecordWriter.Factory writers;
+
+    /** A command that writes the lines of {@code console} to a topic. */
+    public Produce(Console console, AdminFactory admins, RecordWriter.Factory writers) {
+        this.console = console;
+        this.admins = admins;
+        this.writers = writers;
+    }
+
+    @Override
+    @SuppressWarnings("try") // used only for its close
+    public Integer call() throws IOException {
+        checkConnection();
+        ProduceResults outcomes = new ProduceResults(console, detail());
+        // Lines that were read before a signal must still be written.
+        try (RecordWriter writer = writers.apply(producerProperties());
+                ExitHook hook = new ExitHook("flush", writer::flush)) {
+            LineReader lines = new LineReader(console.in(), MAX_LINE_BYTES);
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                outcomes.expect(writer.send(outgoing(line)));
+            }
+            writer.flush();
+            outcomes.awaitAll();
+        }
+        if (outcomes.failed() > 0) {
+            throw new Failure(outcomes.failed() + " of " + outcomes.expected() + " records were not stored");
+        }
+        return 0;
+    }
+
+    private ProduceResults.Detail detail() {
+        if (quiet) {
+            return ProduceResults.Detail.NOTHING;
+        }
+        return verbose || console.interactive() ? ProduceResults.Detail.EACH : ProduceResults.Detail.SUMMARY;
+    }
+
+    /** A producer would keep trying to connect until the delivery timeout of every record. */
+    private void checkConnection() {
+        try (Admin admin = admins.apply(producerProperties())) {
+            Futures.await(admin.topics());
+        }
+    }
+
+    private Map<String, String> producerProperties() {
+        Map<String, String> all = cluster.properties(console);
+        all.putIfAbsent("client.id", "moldau-produce");
+        all.putIfAbsent("max.block.ms", MAX_BLOCK_MS);
+        if (acks != null) {
+            all.put("acks", acks);
+        }
+        if (compression != null) {
+            all.put("compression.type", compression);
+        }
+        all.putAll(properties);
+        return all;
+    }
+
+    private Outgoing outgoing(byte[] line) {
+        List<Header> all = new ArrayList<>(headers);
+        byte[] rest = line;
+        if (lineHeaders) {
+            int end = find(line, "\t", "tab after its headers");
+            all.addAll(headers(new String(line, 0, end, StandardCharsets.UTF_8)));
+            rest = Arrays.copyOfRange(line, end + 1, line.length);
+        }
+        byte[] key = null;
+        byte[] value = rest;
+        if (keySeparator != null) {
+            int at = find(rest, keySeparator, "key separator '" + keySeparator + "'");
+            key = Arrays.copyOf(rest, at);
+            int length = keySeparator.getBytes(StandardCharsets.UTF_8).length;
+            value = Arrays.copyOfRange(rest, at + length, rest.length);
+        }
+        boolean tombstone = nullMarker != null && Arrays.equals(value, nullMarker.getBytes(StandardCharsets.UTF_8));
+        return new Outgoing(topic, partition, key, tombstone ? null : value, all);
+    }
+
+    private static List<Header> headers(String text) {
+        List<Header> found = new ArrayList<>();
+        for (String each : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            int colon = each.indexOf(':');
+            if (colon < 0) {
+                throw new Failure("'" + each + "' is no header: --line-headers expects name:value,name:value");
+            }
+            found.add(new Header(
+                    each.substring(0, colon), each.substring(colon + 1).getBytes(StandardCharsets.UTF_8)));
+        }
+        return found;
+    }
+
+    private static int find(byte[] line, String text, String name) {
+        int at = indexOf(line, text.getBytes(StandardCharsets.UTF_8));
+        if (at < 0) {
+            throw new Failure("a line has no " + name);
+        }
+        return at;
+    }
+
+    private static int indexOf(byte[] line, byte[] separator) {
+        for (int i = 0; i + separator.length <= line.length; i++) {
+            if (Arrays.equals(line, i, i + separator.length, separator, 0, separator.length)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+}

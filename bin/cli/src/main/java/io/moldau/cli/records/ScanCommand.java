@@ -1,0 +1,152 @@
+package io.moldau.cli.records;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.TopicDescription;
+import io.moldau.broker.maintenance.scan.ScanOption;
+import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.PartitionChoice;
+import io.moldau.protocol.message.ScanRequest;
+import io.moldau.protocol.message.ScanRequest.ScanPartition;
+import io.moldau.protocol.message.ScanResponse.ScanResult;
+import io.moldau.report.Format;
+import io.moldau.report.Instants;
+import io.moldau.report.Json;
+import io.moldau.report.TopicFinder;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The base of {@code topic grep} and {@code topic count}: the options that choose the records to scan. */
+abstract class ScanCommand implements Callable<Integer> {
+    /** For a time or an end offset in a request. */
+    private static final long UNLIMITED = -1;
+
+    @Parameters(index = "0", paramLabel = "<topic>", description = "The topic to scan")
+    private String topic = "";
+
+    @Option(
+            names = "--partition",
+            paramLabel = "<n>",
+            split = ",",
+            description = "Only these partitions; may be repeated")
+    private List<Integer> only = new ArrayList<>();
+
+    @Option(
+            names = "--since",
+            paramLabel = "<time>",
+            description = "Only records with this timestamp or a later one: how long ago, such as 15m, 2h or 7d,"
+                    + " or a time such as 2026-11-01T10:00")
+    private @Nullable String since;
+
+    @Option(names = "--until", paramLabel = "<time>", description = "Only records with an earlier timestamp")
+    private @Nullable String until;
+
+    @Option(names = "--from-offset", paramLabel = "<offset>", description = "Start at this offset of each partition")
+    private long fromOffset;
+
+    @Option(names = "--no-speculation", description = "Do not repeat a slow task on another replica")
+    private boolean noSpeculation;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    final Console console;
+    private final AdminFactory admins;
+
+    ScanCommand(Console console, AdminFactory admins) {
+        this.console = console;
+        this.admins = admins;
+    }
+
+    final String topic() {
+        return topic;
+    }
+
+    final Format format() {
+        return format.format();
+    }
+
+    /**
+     * Runs the scan; see {@link ScanClient#run}.
+     *
+     * @param pattern null selects every record
+     * @return the number of matches in the results, by partition
+     */
+    final SortedMap<Integer, Long> scan(
+            @Nullable String pattern, Set<ScanOption> options, Predicate<ScanResult> wantsMore) {
+        long sinceMs = timeMs(since);
+        long untilMs = timeMs(until);
+        if (until != null && sinceMs > untilMs) {
+            throw new Failure("--since " + since + " is later than --until " + until);
+        }
+        if (fromOffset < 0) {
+            throw new Failure("--from-offset must not be negative");
+        }
+        Set<ScanOption> all = EnumSet.copyOf(options);
+        if (noSpeculation) {
+            all.add(ScanOption.NO_SPECULATION);
+        }
+        ScanRequest.Builder request = ScanRequest.builder()
+                .topic(topic)
+                .pattern(pattern)
+                .options(ScanOption.encode(all))
+                .sinceMs(sinceMs)
+                .untilMs(untilMs);
+        SortedMap<Integer, Long> counts = new TreeMap<>();
+        try (Admin admin = admins.apply(cluster.properties(console))) {
+            TopicDescription found = TopicFinder.find(admin, topic);
+            new PartitionChoice(topic, only).of(found).forEach(each -> counts.put(each.partition(), 0L));
+            request.topicId(found.id())
+                    .partitions(counts.keySet().stream()
+                            .map(partition -> new ScanPartition(partition, fromOffset, UNLIMITED))
+                            .toList());
+            new ScanClient(admin, request.build(), console.err()).run(result -> {
+                counts.merge(result.partition(), result.matchCount(), Long::sum);
+                return wantsMore.test(result);
+            });
+        }
+        return counts;
+    }
+
+    final void printCount(long count) {
+        if (format() == Format.JSON) {
+            Json.print(Map.of("count", count), console.out());
+        } else {
+            console.out().println(count);
+        }
+    }
+
+    private static long timeMs(@Nullable String text) {
+        try {
+            return text == null
+                    ? UNLIMITED
+                    : Math.max(
+                            0,
+                            Instants.parse(text, Instant.now(), ZoneId.systemDefault())
+                                    .toEpochMilli());
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new Failure(
+                    "'" + text + "' is neither how long ago, such as 2h, nor a time such as 2026-11-01T10:00", e);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The commands that back up, restore and rebuild the metadata of a cluster. They read files and reach the store;
+ * {@link io.moldau.broker.maintenance.recover.Reconciliation} decides.
+ */
+@NullMarked
+package io.moldau.cli.recover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.moldau.cli.user;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.UserAdmin;
+import io.moldau.admin.ZooKeeperUsers;
+import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.ZooKeeperOptions;
+import io.moldau.controller.store.zookeeper.ZkEnsemble;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.security.ScramMechanism;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+
+/** The base of the commands for users: connects to a broker, or to ZooKeeper. */
+abstract class UserCommand implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
+
+    private final Console console;
+    private final AdminFactory admins;
+
+    UserCommand(Console console, AdminFactory admins) {
+        this.console = console;
+        this.admins = admins;
+    }
+
+    @Override
+    public final Integer call() {
+        ZkEnsemble ensemble = zooKeeper.ensemble();
+        if (ensemble == null) {
+            try (Admin admin = admins.apply(cluster.properties(console))) {
+                run(admin.users(), console);
+            }
+        } else {
+            try (ZooKeeperUsers users = new ZooKeeperUsers(ensemble)) {
+                run(users, console);
+            } catch (ApiException e) {
+                throw e.error() == ErrorCode.UNKNOWN_SERVER_ERROR
+                        ? new Failure(e.getMessage() + "\n" + ZooKeeperOptions.ADVICE, e)
+                        : e;
+            }
+        }
+        return 0;
+    }
+
+    abstract void run(UserAdmin users, Console console);
+
+    /** The mechanisms for which a user has a credential; a new set. */
+    static Set<ScramMechanism> mechanismsOf(String user, UserAdmin users) {
+        return new TreeSet<>(
+                Futures.await(users.describe()).getOrDefault(user, Map.of()).keySet());
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The commands that back up, restore and rebuild the metadata of a cluster. They read files and reach the store;
- * {@link io.moldau.broker.recover.Reconciliation} decides.
- */
-@NullMarked
-package io.moldau.cli.recover;
-
-import org.jspecify.annotations.NullMarked;

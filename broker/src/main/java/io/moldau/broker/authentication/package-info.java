@@ -1,5 +1,0 @@
-/** Loads the certificates and the SASL mechanisms of the listeners, and replaces certificates while the broker runs. */
-@NullMarked
-package io.moldau.broker.authentication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,147 @@
+package io.moldau.broker.coordinator.group;
+
+import io.moldau.broker.coordinator.group.record.GroupRecord;
+import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
+import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
+import io.moldau.broker.coordinator.group.record.OffsetTable;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.message.OffsetDeleteRequest;
+import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestPartition;
+import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
+import io.moldau.protocol.message.OffsetDeleteResponse;
+import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponsePartition;
+import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTopic;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes groups and offsets at an administrator's request, unless they are in use. */
+final class GroupDeletions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
+
+    private final ShardContext context;
+    private final Groups groups;
+    private final OffsetExpiry expiry;
+
+    GroupDeletions(ShardContext context, Groups groups, OffsetExpiry expiry) {
+        this.context = context;
+        this.groups = groups;
+        this.expiry = expiry;
+    }
+
+    /** Deletes a group without members, with all of its offsets. */
+    void deleteGroup(String id, Consumer<ErrorCode> reply) {
+        if (groups.findWithMembers(id) != null) {
+            reply.accept(ErrorCode.NON_EMPTY_GROUP);
+            return;
+        }
+        Group group = groups.find(id);
+        Set<GroupRecord> pending = pendingTombstones(id);
+        if (group == null && !context.stored().contains(id) && pending.isEmpty()) {
+            reply.accept(ErrorCode.GROUP_ID_NOT_FOUND);
+            return;
+        }
+        LOG.info("{}: deletes group {}", context.partition(), LogSafe.safe(id));
+        delete(tombstones(id, pending), error -> reply.accept(GroupErrors.ofStoring(error)));
+        if (group != null && !context.stored().contains(id)) {
+            // A pending member is not a member yet; it will join a new group.
+            groups.delete(group);
+        }
+    }
+
+    private void delete(List<GroupRecord> records, Consumer<ErrorCode> onReplicated) {
+        context.metrics().add(GroupMetric.OFFSETS_DELETED, Tombstones.countOffsets(records));
+        Tombstones.append(context.journal(), records, onReplicated);
+    }
+
+    /** The tombstones of the offsets that wait in transactions, whose commit would bring deleted offsets back. */
+    private Set<GroupRecord> pendingTombstones(String id) {
+        return context.stored().pendingOffsets().stream()
+                .filter(pending -> pending.group().equals(id))
+                .map(pending -> new OffsetTombstone(id, pending.topic(), pending.partition()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** The tombstones of a group's offsets and then of the group, which exists as long as it has offsets. */
+    private List<GroupRecord> tombstones(String id, Set<GroupRecord> pending) {
+        Set<GroupRecord> records = new LinkedHashSet<>(pending);
+        context.stored()
+                .offsets(id)
+                .topics()
+                .forEach((topic, offsets) ->
+                        offsets.keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition))));
+        if (context.stored().group(id) != null) {
+            records.add(new GroupTombstone(id));
+        }
+        return List.copyOf(records);
+    }
+
+    /** Deletes offsets of topics that no member consumes; a group without members is deleted with its last offset. */
+    void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
+        String id = request.groupId();
+        if (groups.find(id) == null
+                && !context.stored().contains(id)
+                && pendingTombstones(id).isEmpty()) {
+            reply.accept(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
+            return;
+        }
+        Group group = groups.findWithMembers(id);
+        if (group != null && !group.generation().protocolType().equals(Subscriptions.CONSUMER)) {
+            reply.accept(refusal(ErrorCode.NON_EMPTY_GROUP));
+            return;
+        }
+        Set<String> subscribed = group == null ? Set.of() : group.generation().subscribedTopics();
+        Set<GroupRecord> records = new LinkedHashSet<>();
+        OffsetTable table = context.stored().offsets(id);
+        for (OffsetDeleteRequestTopic topic : request.topics()) {
+            for (OffsetDeleteRequestPartition partition : topic.partitions()) {
+                boolean exists = table.get(topic.name(), partition.partitionIndex()) != null
+                        || context.stored().isUnstable(id, topic.name(), partition.partitionIndex());
+                if (exists && !isConsumed(topic.name(), subscribed)) {
+                    records.add(new OffsetTombstone(id, topic.name(), partition.partitionIndex()));
+                }
+            }
+        }
+        delete(
+                expiry.withGroup(id, new ArrayList<>(records)),
+                error -> reply.accept(answer(request, subscribed, GroupErrors.ofStoring(error))));
+    }
+
+    /**
+     * Whether a member may consume the topic.
+     *
+     * @param subscribed the topics of all members, null if unknown
+     */
+    private static boolean isConsumed(String topic, @Nullable Set<String> subscribed) {
+        return subscribed == null || subscribed.contains(topic);
+    }
+
+    private static OffsetDeleteResponse refusal(ErrorCode error) {
+        return OffsetDeleteResponse.builder().errorCode(error.code()).build();
+    }
+
+    private static OffsetDeleteResponse answer(
+            OffsetDeleteRequest request, @Nullable Set<String> subscribed, ErrorCode error) {
+        if (error != ErrorCode.NONE) {
+            return refusal(error);
+        }
+        List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
+        for (OffsetDeleteRequestTopic topic : request.topics()) {
+            ErrorCode clientError =
+                    isConsumed(topic.name(), subscribed) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+            List<OffsetDeleteResponsePartition> partitions = topic.partitions().stream()
+                    .map(partition -> new OffsetDeleteResponsePartition(partition.partitionIndex(), clientError.code()))
+                    .toList();
+            topics.add(new OffsetDeleteResponseTopic(topic.name(), partitions));
+        }
+        return OffsetDeleteResponse.builder().topics(topics).build();
+    }
+}

@@ -1,0 +1,10 @@
+package io.moldau.broker.coordinator.group;
+
+/** The metrics of the groups that this broker coordinates. */
+public enum GroupMetric {
+    OFFSETS_COMMITTED,
+    OFFSETS_EXPIRED,
+    /** Offsets that an administrator deleted, and those of deleted topics. */
+    OFFSETS_DELETED,
+    REBALANCES_COMPLETED
+}

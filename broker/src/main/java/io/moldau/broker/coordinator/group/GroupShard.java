@@ -1,0 +1,249 @@
+package io.moldau.broker.coordinator.group;
+
+import io.moldau.broker.coordinator.ActiveCoordinator;
+import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import io.moldau.protocol.message.HeartbeatRequest;
+import io.moldau.protocol.message.HeartbeatResponse;
+import io.moldau.protocol.message.JoinGroupRequest;
+import io.moldau.protocol.message.JoinGroupResponse;
+import io.moldau.protocol.message.LeaveGroupRequest;
+import io.moldau.protocol.message.LeaveGroupRequest.MemberIdentity;
+import io.moldau.protocol.message.LeaveGroupResponse;
+import io.moldau.protocol.message.LeaveGroupResponse.MemberResponse;
+import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
+import io.moldau.protocol.message.OffsetCommitRequest;
+import io.moldau.protocol.message.OffsetCommitResponse;
+import io.moldau.protocol.message.OffsetDeleteRequest;
+import io.moldau.protocol.message.OffsetDeleteResponse;
+import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import io.moldau.protocol.message.SyncGroupRequest;
+import io.moldau.protocol.message.SyncGroupResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The group coordinator of one partition of {@code __consumer_offsets}, while this broker leads it. Every method runs
+ * on the partition's loop and passes on its response once, now or later, on that loop. The caller has checked that the
+ * groups belong to this partition, that the client is authorized, and that topics exist.
+ *
+ * <p>The coordinator answers a write, and exposes stored state, only when every in-sync replica has the records.
+ */
+public final class GroupShard implements ActiveCoordinator {
+
+    private final ShardContext context;
+    private final Groups groups;
+    private final GroupOffsets offsets;
+    private final GroupDeletions deletions;
+    private final GroupViews views;
+    private final ExpirySweep sweep;
+
+    GroupShard(ShardContext context) {
+        this.context = context;
+        this.groups = new Groups(context);
+        OffsetExpiry expiry = new OffsetExpiry(context, groups);
+        this.deletions = new GroupDeletions(context, groups, expiry);
+        this.views = new GroupViews(context, groups);
+        this.sweep = new ExpirySweep(context, groups, expiry);
+        this.offsets = new GroupOffsets(context, groups, sweep::deletedAtMs);
+    }
+
+    /** Loads the groups that have members, and starts to expire offsets. */
+    void begin() {
+        groups.restore();
+        sweep.start();
+    }
+
+    /** Handles JoinGroup; the response may take as long as a rebalance. */
+    public void join(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroupResponse> reply) {
+        context.loop().assertOnLoop();
+        JoinCall call = new JoinCall(request, caller, reply);
+        int timeoutMs = request.sessionTimeoutMs();
+        if (!GroupIds.mayHaveMembers(request.groupId())) {
+            call.refuse(ErrorCode.INVALID_GROUP_ID);
+        } else if (timeoutMs < context.config().minSessionTimeoutMs()
+                || timeoutMs > context.config().maxSessionTimeoutMs()) {
+            call.refuse(ErrorCode.INVALID_SESSION_TIMEOUT);
+        } else if (!request.memberId().isEmpty() && groups.find(request.groupId()) == null) {
+            call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
+        } else {
+            Group group = groups.findOrCreate(request.groupId());
+            group.state().join(call);
+            group.state().maybeAdvance();
+        }
+    }
+
+    /** Handles SyncGroup; the response may wait for the leader's assignments. */
+    public void sync(SyncGroupRequest request, GroupCaller caller, Consumer<SyncGroupResponse> reply) {
+        context.loop().assertOnLoop();
+        SyncCall call = new SyncCall(request, caller.apiVersion(), reply);
+        Group group = groups.find(request.groupId());
+        if (!GroupIds.mayHaveMembers(request.groupId())) {
+            call.refuse(ErrorCode.INVALID_GROUP_ID);
+        } else if (group == null) {
+            call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
+        } else {
+            group.state().sync(call);
+        }
+    }
+
+    /** Handles Heartbeat, whose response tells a member to join again when a rebalance has begun. */
+    public void heartbeat(HeartbeatRequest request, Consumer<HeartbeatResponse> reply) {
+        context.loop().assertOnLoop();
+        Group group = groups.find(request.groupId());
+        ErrorCode error;
+        if (!GroupIds.mayHaveMembers(request.groupId())) {
+            error = ErrorCode.INVALID_GROUP_ID;
+        } else {
+            error = group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().heartbeat(request);
+        }
+        reply.accept(HeartbeatResponse.builder().errorCode(error.code()).build());
+    }
+
+    /** Handles LeaveGroup, of one member up to version 2 and of any number after. */
+    public void leave(LeaveGroupRequest request, GroupCaller caller, Consumer<LeaveGroupResponse> reply) {
+        context.loop().assertOnLoop();
+        if (!GroupIds.mayHaveMembers(request.groupId())) {
+            reply.accept(LeaveGroupResponse.builder()
+                    .errorCode(ErrorCode.INVALID_GROUP_ID.code())
+                    .build());
+            return;
+        }
+        if (caller.apiVersion() < LeaveGroupRequest.MEMBERS_SINCE) {
+            MemberIdentity only =
+                    MemberIdentity.builder().memberId(request.memberId()).build();
+            reply.accept(LeaveGroupResponse.builder()
+                    .errorCode(leave(request.groupId(), only).code())
+                    .build());
+            return;
+        }
+        List<MemberResponse> responses = new ArrayList<>(request.members().size());
+        for (MemberIdentity each : request.members()) {
+            ErrorCode error = leave(request.groupId(), each);
+            responses.add(new MemberResponse(each.memberId(), each.groupInstanceId(), error.code()));
+        }
+        reply.accept(LeaveGroupResponse.builder().members(responses).build());
+    }
+
+    /** Looks up the group for each member, because the one before may have been the last member. */
+    private ErrorCode leave(String groupId, MemberIdentity member) {
+        Group group = groups.find(groupId);
+        return group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().leave(member);
+    }
+
+    /** Handles OffsetCommit, with or without a member. */
+    public void commitOffsets(OffsetCommitRequest request, Consumer<OffsetCommitResponse> reply) {
+        context.loop().assertOnLoop();
+        offsets.commit(request, null, reply);
+    }
+
+    /** Commits offsets in a producer's transaction; they take effect when the transaction commits (KIP-98). */
+    public void commitOffsets(
+            OffsetCommitRequest request, TransactionalProducer producer, Consumer<OffsetCommitResponse> reply) {
+        context.loop().assertOnLoop();
+        offsets.commit(request, producer, reply);
+    }
+
+    /**
+     * Handles OffsetFetch of one group. An unknown group or partition has offset −1 and no error.
+     *
+     * @param requireStable whether to answer UNSTABLE_OFFSET_COMMIT for offsets that an open transaction may change
+     *     (KIP-447)
+     */
+    public void fetchOffsets(
+            OffsetFetchRequestGroup request, boolean requireStable, Consumer<OffsetFetchResponseGroup> reply) {
+        context.loop().assertOnLoop();
+        offsets.fetch(request, requireStable, reply);
+    }
+
+    /** Handles OffsetDelete, which spares the topics that members consume. */
+    public void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
+        context.loop().assertOnLoop();
+        if (GroupIds.mayHaveMembers(request.groupId())) {
+            deletions.deleteOffsets(request, reply);
+        } else {
+            reply.accept(OffsetDeleteResponse.builder()
+                    .errorCode(ErrorCode.INVALID_GROUP_ID.code())
+                    .build());
+        }
+    }
+
+    /** Deletes a group without members: NONE, NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND, or the journal's error. */
+    public void deleteGroup(String groupId, Consumer<ErrorCode> reply) {
+        context.loop().assertOnLoop();
+        deletions.deleteGroup(groupId, reply);
+    }
+
+    /** Describes a group, without the authorized operations. An unknown group is Dead. */
+    public void describe(String groupId, Consumer<DescribedGroup> reply) {
+        context.loop().assertOnLoop();
+        DescribedGroup described = views.describe(groupId);
+        context.journal().awaitReplicated(error -> {
+            ErrorCode clientError = GroupErrors.ofReading(error);
+            reply.accept(
+                    clientError == ErrorCode.NONE
+                            ? described
+                            : DescribedGroup.builder()
+                                    .groupId(groupId)
+                                    .errorCode(clientError.code())
+                                    .build());
+        });
+    }
+
+    /**
+     * Lists the groups of this partition. The list may contain records that are not replicated yet.
+     *
+     * @param states filters by Kafka's names of states, ignoring case; empty for all
+     * @param types filters by type, likewise; all groups are {@code classic}
+     */
+    public List<ListedGroup> list(List<String> states, List<String> types) {
+        context.loop().assertOnLoop();
+        return views.list(states, types);
+    }
+
+    /** Describes every group of this partition. */
+    public List<GroupStatus> describeAll() {
+        context.loop().assertOnLoop();
+        return views.describeAll();
+    }
+
+    /** The committed offsets of every group of this partition. */
+    public List<GroupOffset> allOffsets() {
+        context.loop().assertOnLoop();
+        return views.offsets();
+    }
+
+    /** Counts the groups of this partition. */
+    public GroupCounts count() {
+        context.loop().assertOnLoop();
+        return views.count();
+    }
+
+    /** Deletes the offsets of deleted topics, in small steps. */
+    public void topicsDeleted(Collection<String> topics) {
+        context.loop().assertOnLoop();
+        sweep.deleteOffsetsOf(topics);
+    }
+
+    /**
+     * Deletes the offsets of topics whose deletion this coordinator may have missed, and spares those of their successors.
+     *
+     * @param deletedAtMs the wall time of each topic's last deletion
+     */
+    public void onDeletedTopics(Map<String, Long> deletedAtMs) {
+        context.loop().assertOnLoop();
+        sweep.onDeletedTopics(deletedAtMs);
+    }
+
+    @Override
+    public void end() {
+        context.loop().assertOnLoop();
+        sweep.stop();
+        groups.end();
+    }
+}

@@ -1,0 +1,148 @@
+package io.moldau.broker.coordinator.group.record;
+
+import io.moldau.broker.coordinator.CoordinatorState;
+import io.moldau.broker.coordinator.PendingRecords;
+import io.moldau.broker.coordinator.group.record.GroupRecord.GroupStored;
+import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
+import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
+import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that results from the records of one partition of {@code __consumer_offsets}. A group is part of it until
+ * its generation and all its offsets have tombstones. Replay costs one or two look-ups per record.
+ */
+public final class StoredGroups implements CoordinatorState<GroupRecord> {
+
+    private final Map<String, StoredGroup> groups = new HashMap<>();
+
+    /** By group; no table is empty. */
+    private final Map<String, OffsetTable> offsets = new HashMap<>();
+
+    /** Offsets of open transactions. */
+    private final PendingRecords<OffsetKey, OffsetCommitted> pending = new PendingRecords<>();
+
+    /** Ordered, so that a hash table stays fast even if clients choose group names with equal hashes. */
+    private record OffsetKey(String group, String topic, int partition) implements Comparable<OffsetKey> {
+        private static final Comparator<OffsetKey> ORDER = Comparator.comparing(OffsetKey::group)
+                .thenComparing(OffsetKey::topic)
+                .thenComparingInt(OffsetKey::partition);
+
+        @Override
+        public int compareTo(OffsetKey other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    @Override
+    public void replay(GroupRecord record) {
+        if (record instanceof OffsetCommitted committed) {
+            pending.supersede(new OffsetKey(committed.group(), committed.topic(), committed.partition()));
+            put(committed);
+        } else if (record instanceof OffsetTombstone tombstone) {
+            pending.supersede(new OffsetKey(tombstone.group(), tombstone.topic(), tombstone.partition()));
+            delete(tombstone);
+        } else if (record instanceof GroupStored stored) {
+            groups.put(stored.group(), stored.stored());
+        } else if (record instanceof GroupTombstone tombstone) {
+            groups.remove(tombstone.group());
+        }
+    }
+
+    private void put(OffsetCommitted committed) {
+        offsets.computeIfAbsent(committed.group(), group -> new OffsetTable())
+                .put(committed.topic(), committed.partition(), committed.offset());
+    }
+
+    /** Transactions contain only offsets. */
+    @Override
+    public void replayPending(long producerId, GroupRecord record) {
+        if (record instanceof OffsetCommitted committed) {
+            pending.put(
+                    producerId, new OffsetKey(committed.group(), committed.topic(), committed.partition()), committed);
+        } else if (record instanceof OffsetTombstone tombstone) {
+            pending.remove(producerId, new OffsetKey(tombstone.group(), tombstone.topic(), tombstone.partition()));
+        } else {
+            replay(record);
+        }
+    }
+
+    @Override
+    public void endTransaction(long producerId, boolean committed) {
+        if (committed) {
+            // Bypasses replay: these offsets must not supersede later pending offsets of other transactions.
+            pending.commit(producerId).values().forEach(this::put);
+        } else {
+            pending.abort(producerId);
+        }
+    }
+
+    /** Whether an open transaction may change the group's offset of a partition (KIP-447). */
+    public boolean isUnstable(String group, String topic, int partition) {
+        return pending.isPending(new OffsetKey(group, topic, partition));
+    }
+
+    /** The offsets that wait in open transactions, of all groups; a copy. A tombstone deletes them as well. */
+    public List<OffsetCommitted> pendingOffsets() {
+        return pending.values();
+    }
+
+    /** Compaction may leave a tombstone without the record that it deletes. */
+    private void delete(OffsetTombstone tombstone) {
+        OffsetTable table = offsets.get(tombstone.group());
+        if (table != null) {
+            table.remove(tombstone.topic(), tombstone.partition());
+            if (table.isEmpty()) {
+                offsets.remove(tombstone.group());
+            }
+        }
+    }
+
+    /** The latest generation of a group, or null if it never had one. */
+    public @Nullable StoredGroup group(String group) {
+        return groups.get(group);
+    }
+
+    /** The committed offsets of a group; may be empty. */
+    public OffsetTable offsets(String group) {
+        return offsets.getOrDefault(group, OffsetTable.EMPTY);
+    }
+
+    /** Whether the group has a generation or an offset. */
+    public boolean contains(String group) {
+        return groups.containsKey(group) || offsets.containsKey(group);
+    }
+
+    /** The latest generations, by group. */
+    public Map<String, StoredGroup> storedGroups() {
+        return Collections.unmodifiableMap(groups);
+    }
+
+    /** How many groups there are. */
+    public int groupCount() {
+        int withoutGeneration = 0;
+        for (String group : offsets.keySet()) {
+            withoutGeneration += groups.containsKey(group) ? 0 : 1;
+        }
+        return groups.size() + withoutGeneration;
+    }
+
+    /** How many offsets all groups have committed. */
+    public int offsetCount() {
+        return offsets.values().stream().mapToInt(OffsetTable::size).sum();
+    }
+
+    /** The ids of all groups; a copy. */
+    public Set<String> groupIds() {
+        Set<String> ids = new HashSet<>(groups.keySet());
+        ids.addAll(offsets.keySet());
+        return ids;
+    }
+}

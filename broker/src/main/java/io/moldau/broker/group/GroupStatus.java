@@ -1,6 +1,0 @@
-package io.moldau.broker.group;
-
-import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
-
-/** A group at one moment, which may include records that are not replicated yet. */
-public record GroupStatus(DescribedGroup description, int generation) {}

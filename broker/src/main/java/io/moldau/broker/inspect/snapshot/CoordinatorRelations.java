@@ -1,0 +1,157 @@
+package io.moldau.broker.inspect.snapshot;
+
+import io.moldau.broker.coordinator.ActiveCoordinator;
+import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.GroupOffset;
+import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.coordinator.group.GroupStatus;
+import io.moldau.broker.coordinator.txn.TransactionCoordinator;
+import io.moldau.broker.coordinator.txn.TransactionCoordinator.Listed;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.relations.Source.Scope;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ConsumerAssignment;
+import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import io.moldau.protocol.relations.GroupRow;
+import io.moldau.protocol.relations.MemberRow;
+import io.moldau.protocol.relations.View;
+import io.moldau.protocol.runtime.Loop;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The relations over the groups and transactions that this broker coordinates. Any thread. */
+public final class CoordinatorRelations {
+    private record AssignmentRow(MemberRow member, int generation, TopicPartition partition) {}
+
+    private final int brokerId;
+    private final Coordinators<GroupShard> groups;
+    private final Coordinators<TransactionCoordinator> transactions;
+    private final Loop loop;
+    private final long heapBytes;
+
+    /** @param loop the controller loop */
+    public CoordinatorRelations(
+            int brokerId,
+            Coordinators<GroupShard> groups,
+            Coordinators<TransactionCoordinator> transactions,
+            Loop loop,
+            long heapBytes) {
+        this.brokerId = brokerId;
+        this.groups = groups;
+        this.transactions = transactions;
+        this.loop = loop;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The sources, for the catalog. */
+    public List<Source<?>> sources() {
+        return List.of(
+                ofGroups(GroupRow.VIEW, group -> Stream.of(row(group))),
+                ofGroups(MemberRow.VIEW, CoordinatorRelations::membersOf),
+                ofGroups(assignments(), CoordinatorRelations::assignmentsOf),
+                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)),
+                Source.derived(
+                        TransactionRow.VIEW,
+                        Scope.EACH_BROKER,
+                        () -> collect(transactions, coordinator -> coordinator.list(any -> true)),
+                        all -> all.stream().map(this::transaction)));
+    }
+
+    private <T> Source<T> ofGroups(View<T> view, Function<GroupStatus, Stream<T>> rows) {
+        return Source.derived(
+                view,
+                Scope.EACH_BROKER,
+                () -> collect(groups, GroupShard::describeAll),
+                all -> all.stream().flatMap(rows));
+    }
+
+    private <C extends ActiveCoordinator, T> CompletableFuture<List<T>> collect(
+            Coordinators<C> coordinators, Function<C, List<T>> description) {
+        CompletableFuture<List<T>> all = new CompletableFuture<>();
+        CaptureLimit limit = new CaptureLimit(heapBytes);
+        coordinators.<List<T>>queryAll(
+                loop,
+                (coordinator, done) -> done.accept(limit.describe(coordinator, description)),
+                (results, anyLoading) -> {
+                    if (anyLoading) {
+                        all.completeExceptionally(new ApiException(
+                                ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "it is still loading " + coordinators.topic()));
+                    } else {
+                        all.complete(results.stream().flatMap(List::stream).toList());
+                    }
+                });
+        return all.thenApply(limit::requireComplete);
+    }
+
+    private GroupRow row(GroupStatus status) {
+        DescribedGroup group = status.description();
+        return new GroupRow(
+                group.groupId(),
+                brokerId,
+                group.groupState(),
+                group.protocolType(),
+                group.protocolData().isEmpty() ? null : group.protocolData(),
+                status.generation(),
+                group.members().size());
+    }
+
+    private static Stream<MemberRow> membersOf(GroupStatus status) {
+        DescribedGroup group = status.description();
+        boolean isOfConsumers = group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
+        return group.members().stream()
+                .map(member -> new MemberRow(
+                        group.groupId(),
+                        member.memberId(),
+                        member.groupInstanceId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        isOfConsumers ? ConsumerAssignment.read(member.memberAssignment()) : List.of()));
+    }
+
+    private static Stream<AssignmentRow> assignmentsOf(GroupStatus status) {
+        return membersOf(status)
+                .flatMap(member -> member.assignment().stream()
+                        .map(partition -> new AssignmentRow(member, status.generation(), partition)));
+    }
+
+    private View<AssignmentRow> assignments() {
+        return View.<AssignmentRow>named("assignments", "A partition that a member of a stable consumer group owns")
+                .integer("broker", "The coordinator of the group", row -> brokerId)
+                .text("group_id", "The name of the group", row -> row.member().group())
+                .integer("generation", "The generation of the group", AssignmentRow::generation)
+                .text("member_id", "The id of the member", row -> row.member().memberId())
+                .partition(AssignmentRow::partition);
+    }
+
+    private static View<GroupOffset> offsets() {
+        return View.<GroupOffset>named("offsets", "The offset that a group has committed for a partition")
+                .text("group_id", "The name of the group", GroupOffset::group)
+                .partition(GroupOffset::partition)
+                .integer(
+                        "committed_offset",
+                        "The offset of the next record to consume",
+                        row -> row.committed().offset())
+                .timestamp(
+                        "committed_at",
+                        "When the group committed it",
+                        row -> row.committed().commitTimestampMs());
+    }
+
+    private TransactionRow transaction(Listed listed) {
+        var latest = listed.metadata();
+        return new TransactionRow(
+                listed.id(),
+                brokerId,
+                latest.state().shownAs(),
+                latest.producer().id(),
+                (int) latest.producer().epoch(),
+                latest.partitions().size(),
+                latest.timeoutMs(),
+                latest.startMs(),
+                latest.updateMs());
+    }
+}

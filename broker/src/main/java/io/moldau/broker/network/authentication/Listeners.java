@@ -1,0 +1,244 @@
+package io.moldau.broker.network.authentication;
+
+import io.moldau.broker.network.ListenerSecurity;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
+import io.moldau.config.Endpoint;
+import io.moldau.config.PasswordEncoder;
+import io.moldau.config.SecurityProtocol;
+import io.moldau.config.Settings;
+import io.moldau.config.SslConfig;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.ClientSecurity;
+import io.moldau.protocol.security.ScramCredentials;
+import io.moldau.protocol.security.SecurityPort;
+import io.moldau.protocol.security.SslPrincipalRules;
+import io.moldau.protocol.security.Tls;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The security of a broker's listeners, and of its connections to the inter-broker listener of others. Immutable except
+ * for the certificates.
+ */
+public final class Listeners {
+    /** How often the broker checks whether its key and trust store files have changed. */
+    static final long RELOAD_MS = 5_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+
+    private final ScramCredentials credentials;
+    private final SecurityPort port;
+    private final Clock clock;
+    private final Map<String, ListenerSecurity> listeners = new HashMap<>();
+    private final Map<Endpoint, ListenerCertificates> certificates = new LinkedHashMap<>();
+    private ClientSecurity interBroker = ClientSecurity.PLAINTEXT;
+
+    /** The settings that were decrypted last; the reloads own both. */
+    private volatile BrokerConfig encrypted;
+
+    private volatile Settings decrypted;
+
+    /**
+     * Loads stores and credentials. Blocks.
+     *
+     * @throws ConfigException that names each listener with a problem
+     */
+    public Listeners(BrokerConfig config, ScramCredentials credentials, SecurityPort port, Clock clock) {
+        this(config, config.network().listeners(), credentials, port, clock);
+    }
+
+    /** The same for some of the listeners. */
+    public Listeners(
+            BrokerConfig config,
+            List<Endpoint> endpoints,
+            ScramCredentials credentials,
+            SecurityPort port,
+            Clock clock) {
+        this.credentials = credentials;
+        this.port = port;
+        this.clock = clock;
+        this.encrypted = config;
+        this.decrypted = decrypt(config);
+        decrypted.requireSupported();
+        List<String> problems = new ArrayList<>();
+        for (Endpoint endpoint : endpoints) {
+            if (endpoint.security() != SecurityProtocol.PLAINTEXT) {
+                boolean isInterBroker =
+                        endpoint.listener().equals(config.network().interBrokerListener());
+                problems.addAll(problemsOf(() -> naming(endpoint, () -> load(endpoint, isInterBroker))));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+    }
+
+    private static Settings decrypt(BrokerConfig config) {
+        return new PasswordEncoder(config.settings())
+                .decrypted(problem -> LOG.error("stored setting ignored: {}", problem));
+    }
+
+    private static List<String> problemsOf(Runnable step) {
+        try {
+            step.run();
+            return List.of();
+        } catch (ConfigException e) {
+            return e.problems();
+        }
+    }
+
+    private static void naming(Endpoint endpoint, Runnable step) {
+        try {
+            step.run();
+        } catch (ConfigException e) {
+            throw new ConfigException(e.problems().stream()
+                    .map(problem -> "listener " + endpoint.listener() + ": " + problem)
+                    .toList());
+        }
+    }
+
+    /** Each listener and the inter-broker client have their own threads, so a flood on one delays no other. */
+    private void load(Endpoint endpoint, boolean isInterBroker) {
+        String name = endpoint.listener();
+        Tls tls = null;
+        if (endpoint.security().hasTls()) {
+            var loaded = new ListenerCertificates(endpoint, isInterBroker, decrypted, port, clock);
+            certificates.put(endpoint, loaded);
+            tls = new Tls(loaded, port.computingThreads("tls-" + name));
+        }
+        boolean hasSasl = endpoint.security().hasSasl();
+        Map<String, ListenerSecurity.Mechanism> mechanisms = new LinkedHashMap<>();
+        if (hasSasl) {
+            port.serverMechanisms(decrypted, name, credentials)
+                    .forEach((mechanism, server) -> mechanisms.put(
+                            mechanism,
+                            new ListenerSecurity.Mechanism(
+                                    server,
+                                    port.waitingThreads("sasl-" + name),
+                                    decrypted.ofListener(name, mechanism).getLong("connections.max.reauth.ms"))));
+        }
+        Settings own = decrypted.ofListener(name);
+        var limits = new ListenerSecurity.Limits(
+                own.getInt("sasl.server.max.receive.size"),
+                own.getLong("moldau.authentication.timeout.ms"),
+                own.getLong("connection.failed.authentication.delay.ms"));
+        var rules = new SslPrincipalRules(own.getString("ssl.principal.mapping.rules"));
+        listeners.put(name, new ListenerSecurity(endpoint.security(), tls, rules, mechanisms, limits));
+        if (isInterBroker) {
+            interBroker = new ClientSecurity(
+                    tls == null ? null : new Tls(tls.context(), port.computingThreads("tls-client")),
+                    hasSasl
+                            ? new ClientSecurity.Sasl(
+                                    port.interBrokerMechanism(decrypted, name), port.waitingThreads("sasl-client"))
+                            : null);
+        }
+    }
+
+    /** The listeners with TLS or SASL, by name. */
+    public Map<String, ListenerSecurity> secured() {
+        return Collections.unmodifiableMap(listeners);
+    }
+
+    /** For the connections that this broker opens. */
+    public ClientSecurity interBroker() {
+        return interBroker;
+    }
+
+    /**
+     * Checks the stores whose settings have changed. A problem of other stores must not block the change.
+     * Blocks.
+     *
+     * @throws ConfigException if a listener would reject them
+     */
+    void verify(BrokerConfig before, BrokerConfig after) {
+        Settings present = decrypt(before);
+        Settings next = decrypt(after);
+        certificates.forEach((endpoint, each) -> {
+            if (!SslConfig.ofListener(next, endpoint).equals(SslConfig.ofListener(present, endpoint))) {
+                naming(endpoint, () -> each.verified(next));
+            }
+        });
+    }
+
+    /**
+     * Loads the listeners as the next start would: a broker that does not start cannot take the setting back. Blocks.
+     *
+     * @throws ConfigException with the problems that the change adds
+     */
+    void verifyNextStart(BrokerConfig before, BrokerConfig after) {
+        List<String> added = new ArrayList<>(problemsOf(() -> new Listeners(after, credentials, port, clock)));
+        if (!added.isEmpty()) {
+            added.removeAll(problemsOf(() -> new Listeners(before, credentials, port, clock)));
+        }
+        if (!added.isEmpty()) {
+            throw new ConfigException("the broker would not start again: " + String.join("; ", added));
+        }
+    }
+
+    /**
+     * Reloads the certificates from now on, whenever their settings or their files change; on {@code loop}, at start.
+     *
+     * @return reloads them at once; on {@code loop}
+     */
+    public Runnable keepCurrent(Supplier<BrokerConfig> config, Background background, Loop loop) {
+        if (certificates.isEmpty()) {
+            return () -> {};
+        }
+        certificates.values().forEach(ListenerCertificates::log);
+        Reloads reloads = new Reloads(config, background, loop);
+        reloads.run();
+        return reloads;
+    }
+
+    /** Runs one reload at a time. */
+    private final class Reloads implements Runnable {
+        private final Supplier<BrokerConfig> config;
+        private final Background background;
+        private final Loop loop;
+
+        /** Null while a reload runs. */
+        private Loop.@Nullable Timer next = () -> {};
+
+        Reloads(Supplier<BrokerConfig> config, Background background, Loop loop) {
+            this.config = config;
+            this.background = background;
+            this.loop = loop;
+        }
+
+        @Override
+        public void run() {
+            if (next == null) {
+                return;
+            }
+            next.cancel();
+            next = null;
+            BrokerConfig used = config.get();
+            background.run(() -> reload(used), loop, (done, error) -> {
+                if (error != null) {
+                    LOG.warn("cannot look for new certificates: {}", error.toString());
+                }
+                next = loop.schedule(used.equals(config.get()) ? RELOAD_MS : 0, this);
+            });
+        }
+
+        private boolean reload(BrokerConfig used) {
+            if (!used.equals(encrypted)) {
+                decrypted = decrypt(used);
+                encrypted = used;
+            }
+            certificates.values().forEach(each -> each.reload(decrypted));
+            return true;
+        }
+    }
+}

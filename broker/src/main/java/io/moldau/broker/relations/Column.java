@@ -1,9 +1,0 @@
-package io.moldau.broker.relations;
-
-/**
- * One column of a relation.
- *
- * @param name lower case, with underscores between words
- * @param meaning for operators, with the unit
- */
-public record Column(String name, ColumnType type, String meaning) {}

@@ -1,0 +1,195 @@
+package io.moldau.broker.security.acl;
+
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.security.Principal;
+import io.moldau.protocol.security.acl.AclOperation;
+import io.moldau.protocol.security.acl.ResourcePattern;
+import io.moldau.protocol.security.acl.ResourceType;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * What the client of one request may do, by the ACLs at the time when the request began. Any thread.
+ *
+ * <p>Each decision goes to the audit log in Kafka's format: denials at INFO, grants at DEBUG, and at TRACE denials on
+ * resources that the client did not name. A method that takes a permission throws {@link IllegalStateException} if the
+ * row of the API in {@link ApiPermissions} lacks it.
+ */
+public final class Access {
+
+    /** The name of the audit logger. */
+    public static final String LOGGER = "kafka.authorizer.logger";
+
+    /** The access of every client of a broker without an authorizer. */
+    public static final Access UNRESTRICTED = new Access(null, "", "", ApiKey.API_VERSIONS);
+
+    /** The authorized operations in a response whose client did not request them. */
+    public static final int NOT_REQUESTED = Integer.MIN_VALUE;
+
+    /** One request can name 100,000 resources, and this many lines would displace those of other clients. */
+    static final int MAX_LOGGED_DENIALS = 100;
+
+    private static final Logger AUDIT = LoggerFactory.getLogger(LOGGER);
+
+    private final @Nullable AclImage acls;
+    private final String principal;
+    private final String host;
+    private final ApiKey api;
+    private final AtomicInteger denials = new AtomicInteger();
+
+    private Access(@Nullable AclImage acls, String principal, String host, ApiKey api) {
+        this.acls = acls;
+        this.principal = principal;
+        this.host = host;
+        this.api = api;
+    }
+
+    /** The access of a client for a request of one API. */
+    public static Access of(AclImage acls, Principal principal, InetAddress host, ApiKey api) {
+        return new Access(acls, principal.toString(), host.getHostAddress(), api);
+    }
+
+    /** Whether the broker has an authorizer. */
+    public boolean isRestricted() {
+        return acls != null;
+    }
+
+    /** Whether the client may act as a broker, whatever its request. For exemptions from quotas; not audited. */
+    public boolean hasClusterAction() {
+        return acls == null
+                || acls.decide(
+                                principal,
+                                host,
+                                AclOperation.CLUSTER_ACTION,
+                                ResourceType.CLUSTER,
+                                ResourcePattern.CLUSTER_NAME)
+                        .isAllowed();
+    }
+
+    /** Whether the decisions for an earlier request still hold for this one. */
+    public boolean decidesLike(Access earlier) {
+        return acls == earlier.acls && principal.equals(earlier.principal) && host.equals(earlier.host);
+    }
+
+    /** Whether the client has a permission on a resource that it named. */
+    public boolean allows(Permission permission, String name) {
+        return decide(permission, name, Level.INFO);
+    }
+
+    /** Whether the client has a permission on the cluster. */
+    public boolean allows(Permission onCluster) {
+        return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.INFO);
+    }
+
+    /** For filtering a listing, where a denial is not a failed attempt by the client. */
+    public boolean allowsQuietly(Permission permission, String name) {
+        return decide(permission, name, Level.TRACE);
+    }
+
+    /** Checks a cluster permission whose denial is not final, because another permission may suffice. */
+    public boolean allowsQuietly(Permission onCluster) {
+        return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.TRACE);
+    }
+
+    /**
+     * Requires a permission.
+     *
+     * @throws ApiException with the authorisation error of the resource type, if the client lacks it
+     */
+    public void require(Permission permission, String name) {
+        if (!allows(permission, name)) {
+            throw new ApiException(permission.type().denial());
+        }
+    }
+
+    /** The resource names in {@code items} on which the client lacks a permission; each is decided once. */
+    public <T> Set<String> denied(Permission permission, Collection<T> items, Function<T, String> name) {
+        return acls == null
+                ? Set.of()
+                : items.stream()
+                        .map(name)
+                        .distinct()
+                        .filter(each -> !allows(permission, each))
+                        .collect(Collectors.toSet());
+    }
+
+    /** Whether the client has a permission on at least one resource (KIP-679). */
+    public boolean allowsAny(Permission permission) {
+        if (acls == null) {
+            return true;
+        }
+        boolean allowed = acls.allowsAny(principal, host, listed(permission).operation(), permission.type());
+        audit(allowed, Level.INFO, permission, "UNKNOWN", "NONE");
+        return allowed;
+    }
+
+    /** The client's operations on a resource, as the bit field of describe responses (KIP-430). Not audited. */
+    public int operations(ResourceType type, String name) {
+        int bits = 0;
+        for (AclOperation operation : type.operations()) {
+            if (acls == null
+                    || acls.decide(principal, host, operation, type, name).isAllowed()) {
+                bits |= 1 << operation.code();
+            }
+        }
+        return bits;
+    }
+
+    /** The client's operations on the cluster; none unless it may describe the cluster. */
+    public int clusterOperations() {
+        return allows(Permission.DESCRIBE_CLUSTER) ? operations(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME) : 0;
+    }
+
+    private boolean decide(Permission permission, String name, Level ofDenial) {
+        if (acls == null) {
+            return true;
+        }
+        boolean allowed = acls.decide(principal, host, listed(permission).operation(), permission.type(), name)
+                .isAllowed();
+        audit(allowed, ofDenial, permission, "LITERAL", name);
+        return allowed;
+    }
+
+    private Permission listed(Permission permission) {
+        if (!ApiPermissions.of(api).has(permission)) {
+            throw new IllegalStateException("the row of " + api.apiName() + " in ApiPermissions lacks " + permission);
+        }
+        return permission;
+    }
+
+    private void audit(boolean allowed, Level ofDenial, Permission permission, String patternType, String name) {
+        int denial = allowed || ofDenial != Level.INFO ? 0 : denials.incrementAndGet();
+        if (denial == MAX_LOGGED_DENIALS + 1) {
+            AUDIT.info(
+                    "further denials of this {} request of {} from {} have the level DEBUG",
+                    api.apiName(),
+                    LogSafe.safe(principal),
+                    host);
+        }
+        Level level = allowed || denial > MAX_LOGGED_DENIALS ? Level.DEBUG : ofDenial;
+        if (AUDIT.isEnabledForLevel(level)) {
+            AUDIT.atLevel(level)
+                    .log(
+                            "Principal = {} is {} Operation = {} from host = {} on resource = {}:{}:{}"
+                                    + " for request = {} with resourceRefCount = 1",
+                            LogSafe.safe(principal),
+                            allowed ? "Allowed" : "Denied",
+                            permission.operation().title(),
+                            host,
+                            permission.type().title(),
+                            patternType,
+                            LogSafe.safe(name),
+                            api.apiName());
+        }
+    }
+}

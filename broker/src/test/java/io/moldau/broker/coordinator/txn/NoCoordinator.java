@@ -1,0 +1,34 @@
+package io.moldau.broker.coordinator.txn;
+
+import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.protocol.transport.ConnectionOptions;
+import io.moldau.protocol.transport.ManualTransport;
+import io.moldau.protocol.transport.client.Dialer;
+import io.moldau.protocol.transport.client.RpcOptions;
+import java.util.SplittableRandom;
+
+/** A cluster without a transaction coordinator. */
+public final class NoCoordinator {
+
+    private NoCoordinator() {}
+
+    /** For handlers whose tests have no transactions. */
+    public static TransactionVerifier verifier() {
+        return new TransactionVerifier(id -> null, "PLAINTEXT", dialer(), new SplittableRandom(1), true);
+    }
+
+    /** Has nothing to send. */
+    public static TransactionMarkerSender markers() {
+        return new TransactionMarkerSender(() -> MetadataImage.EMPTY, "PLAINTEXT", dialer(), new SplittableRandom(1));
+    }
+
+    private static Dialer dialer() {
+        ManualScheduler scheduler = new ManualScheduler();
+        return new Dialer(
+                new ManualTransport(scheduler),
+                scheduler.clock(),
+                scheduler.loop("home"),
+                new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));
+    }
+}

@@ -1,0 +1,31 @@
+package io.moldau.broker.inspect.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.protocol.runtime.ManualClock;
+import io.moldau.protocol.runtime.ManualScheduler;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DiskGrowthTest {
+    private final ManualClock clock = new ManualScheduler().clock();
+    private final MemoryDisk disk = new MemoryDisk("d");
+    private final DiskGrowth growth = new DiskGrowth(List.of(disk), clock);
+
+    private @Nullable Long sample(long afterMs, long freeBytes) {
+        clock.advance(afterMs);
+        disk.leaveRoom(freeBytes);
+        growth.sample();
+        return growth.bytesPerSecond("d");
+    }
+
+    @Test
+    void isTheLossOfFreeSpaceWithinTheWindow() {
+        assertThat(sample(0, 10_000)).isNull();
+        assertThat(sample(5_000, 9_000)).isEqualTo(200);
+        assertThat(sample(5_000, 9_000)).isEqualTo(100);
+        assertThat(sample(DiskGrowth.WINDOW_MS, 18_000)).isEqualTo(-10);
+    }
+}

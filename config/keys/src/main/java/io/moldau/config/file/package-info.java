@@ -1,0 +1,8 @@
+/**
+ * Reads the files that hold settings, and resolves the variables in them. The only package of this module that opens
+ * files.
+ */
+@NullMarked
+package io.moldau.config.file;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,81 @@
+package io.moldau.report;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.ClusterDescription;
+import io.moldau.admin.ClusterDescription.BrokerDescription;
+import io.moldau.admin.Futures;
+import io.moldau.admin.PartialResult;
+import io.moldau.admin.TopicDescription;
+import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.protocol.relations.BrokerRow;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The brokers of a cluster, its controller, and the health of its partitions. */
+public record ClusterReport(ClusterDescription cluster, PartitionHealth health) {
+
+    /** Asks for the current state. */
+    public static ClusterReport of(Admin admin) {
+        ClusterDescription cluster = Futures.await(admin.cluster());
+        List<String> names =
+                cluster.topics().stream().map(TopicDescription::name).toList();
+        return new ClusterReport(
+                cluster,
+                PartitionHealth.of(
+                        cluster.topics(), Futures.await(admin.configs().minInSyncReplicas(names))));
+    }
+
+    /** One row for each live broker. */
+    public Listing brokers() {
+        return Listing.of(
+                        BrokerRow.VIEW,
+                        cluster.brokers().stream().map(this::row),
+                        "broker",
+                        "address",
+                        "rack",
+                        "leads",
+                        "replicas")
+                .orElse("rack", "-");
+    }
+
+    private BrokerRow row(BrokerDescription broker) {
+        return new BrokerRow(
+                broker.id(),
+                broker.host() + ":" + broker.port(),
+                broker.rack(),
+                true,
+                broker.id() == cluster.controller(),
+                count(partition -> partition.leader() == broker.id()),
+                count(partition -> partition.replicas().contains(broker.id())));
+    }
+
+    /** One row for each broker that did not answer. */
+    public static Listing missing(PartialResult<?> answers) {
+        Listing missing = new Listing("broker", "reason");
+        answers.missing().forEach(missing::row);
+        return missing;
+    }
+
+    private long count(Predicate<PartitionDescription> wanted) {
+        return cluster.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(wanted)
+                .count();
+    }
+
+    /** The whole report as JSON values. */
+    public Map<String, @Nullable Object> document() {
+        Map<String, @Nullable Object> document = new LinkedHashMap<>();
+        document.put("cluster", cluster.id());
+        document.put("controller", cluster.controller());
+        document.put("brokers", brokers().maps());
+        document.put("partitions", health.partitions());
+        document.put("under_replicated", health.underReplicated());
+        document.put("offline", health.offline());
+        document.put("below_min_in_sync", health.belowMinInSync());
+        return document;
+    }
+}

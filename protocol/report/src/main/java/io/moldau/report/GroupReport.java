@@ -1,0 +1,109 @@
+package io.moldau.report;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.MemberDescription;
+import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.relations.GroupRow;
+import io.moldau.protocol.relations.MemberRow;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group, its members, and its lag in each partition that it has committed or that a member reads.
+ *
+ * @param owners the member that each assigned partition belongs to
+ */
+public record GroupReport(
+        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, String> owners) {
+
+    /** Asks for the lag of a group, as of {@code now}. */
+    public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
+        Map<TopicPartition, Long> committed =
+                Futures.await(admin.groups().committed(group.listing().group()));
+        Map<TopicPartition, String> owners = new HashMap<>();
+        for (MemberDescription member : group.members()) {
+            member.assignment().forEach(partition -> owners.put(partition, member.memberId()));
+        }
+        Set<TopicPartition> all = new TreeSet<>(committed.keySet());
+        all.addAll(owners.keySet());
+        PartialResult<List<PartitionLag>> lags = LogRange.of(admin.logs(), all)
+                .map(range -> Futures.await(PartitionLag.of(admin.logs(), range, all, committed, now)));
+        return new GroupReport(group, lags, owners);
+    }
+
+    /** One row for each group. */
+    public static Listing list(List<GroupListing> groups) {
+        Stream<GroupRow> rows = groups.stream()
+                .map(each -> new GroupRow(
+                        each.group(), each.coordinator(), each.state(), each.protocolType(), null, null, null));
+        return Listing.of(GroupRow.VIEW, rows, "group_id as group", "state", "protocol_type", "broker as coordinator");
+    }
+
+    /** One row for each member. */
+    public Listing members() {
+        List<MemberRow> rows = group.members().stream()
+                .map(each -> new MemberRow(
+                        group.listing().group(),
+                        each.memberId(),
+                        each.instanceId(),
+                        each.clientId(),
+                        each.host(),
+                        each.assignment()))
+                .toList();
+        return Listing.of(
+                        MemberRow.VIEW,
+                        rows.stream(),
+                        "member_id as member",
+                        "instance_id as instance",
+                        "client_id as client",
+                        "host")
+                .with("partitions", rows, MemberRow::assignment);
+    }
+
+    /** One row for each partition. */
+    public Listing partitions() {
+        Listing partitions = new Listing("topic", "partition", "committed", "end", "lag", "lag_seconds", "member");
+        for (PartitionLag lag : lags.found()) {
+            TopicPartition partition = lag.partition();
+            partitions.row(
+                    partition.topic(),
+                    partition.partition(),
+                    lag.committed(),
+                    lag.end(),
+                    lag.lag(),
+                    lag.lagSeconds(),
+                    owners.get(partition));
+        }
+        return partitions;
+    }
+
+    /** Whether the group has a committed offset. */
+    public boolean hasCommitted() {
+        return lags.found().stream().anyMatch(lag -> lag.committed() != null);
+    }
+
+    /** The whole report as JSON values. */
+    public Map<String, @Nullable Object> document() {
+        Map<String, @Nullable Object> document = new LinkedHashMap<>();
+        document.put("group", group.listing().group());
+        document.put("state", group.listing().state());
+        document.put("protocol_type", group.listing().protocolType());
+        document.put("protocol", group.protocol());
+        document.put("coordinator", group.listing().coordinator());
+        document.put("members", members().maps());
+        document.put("partitions", partitions().maps());
+        document.put("missing", ClusterReport.missing(lags).maps());
+        return document;
+    }
+}

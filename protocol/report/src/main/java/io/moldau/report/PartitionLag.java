@@ -1,0 +1,77 @@
+package io.moldau.report;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.LogAdmin;
+import io.moldau.protocol.api.TopicPartition;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lag of a group in one partition.
+ *
+ * @param committed the committed offset; null when the group has none
+ * @param end the log end offset; null when the partition was deleted or has no leader that answers
+ * @param lag records between the two, at least 0; null when either is unknown
+ * @param lagSeconds the age of the first record after the committed offset, at least 0; null when that is unknown
+ */
+public record PartitionLag(
+        TopicPartition partition,
+        @Nullable Long committed,
+        @Nullable Long end,
+        @Nullable Long lag,
+        @Nullable Long lagSeconds) {
+
+    /** Looks up the lag in each partition, as of {@code now}. */
+    public static List<PartitionLag> of(
+            Admin admin, Collection<TopicPartition> partitions, Map<TopicPartition, Long> committed, Instant now) {
+        LogRange range = LogRange.of(admin.logs(), partitions).all();
+        return Futures.await(of(admin.logs(), range, partitions, committed, now));
+    }
+
+    /** Looks up the lag in logs whose range is known already. */
+    static CompletableFuture<List<PartitionLag>> of(
+            LogAdmin logs,
+            LogRange range,
+            Collection<TopicPartition> partitions,
+            Map<TopicPartition, Long> committed,
+            Instant now) {
+        Map<TopicPartition, Long> waiting = new HashMap<>();
+        committed.forEach((partition, offset) -> {
+            long end = range.ends().getOrDefault(partition, 0L);
+            if (offset < end) {
+                waiting.put(partition, Math.max(offset, range.starts().getOrDefault(partition, offset)));
+            }
+        });
+        return logs.timestampsAt(waiting)
+                .thenApply(writtenMs -> partitions.stream()
+                        .map(partition -> {
+                            Long offset = committed.get(partition);
+                            Long end = range.ends().get(partition);
+                            Long lag = lag(offset, end);
+                            return new PartitionLag(
+                                    partition, offset, end, lag, lagSeconds(lag, writtenMs.get(partition), now));
+                        })
+                        .toList());
+    }
+
+    private static @Nullable Long lag(@Nullable Long committed, @Nullable Long end) {
+        return committed == null || end == null ? null : Math.max(0, end - committed);
+    }
+
+    private static @Nullable Long lagSeconds(@Nullable Long lag, @Nullable Long writtenMs, Instant now) {
+        if (lag == null || lag == 0) {
+            return lag;
+        }
+        // Producers choose timestamps: a record from the future counts as new, and a negative timestamp as none.
+        return writtenMs == null || writtenMs < 0
+                ? null
+                : (Long) Math.max(0, TimeUnit.MILLISECONDS.toSeconds(now.toEpochMilli() - writtenMs));
+    }
+}

@@ -1,0 +1,114 @@
+package io.moldau.report;
+
+import io.moldau.admin.Admin;
+import io.moldau.admin.ConfigResource;
+import io.moldau.admin.ConfigValue;
+import io.moldau.admin.Futures;
+import io.moldau.admin.TopicDescription;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.relations.PartitionRow;
+import io.moldau.protocol.relations.TopicRow;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic, its partitions and its configuration.
+ *
+ * @param config null for a key without a value
+ */
+public record TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
+    static final int DEFAULT_MIN_IN_SYNC = 1;
+    private static final int NO_LEADER = -1;
+
+    /**
+     * Asks for the current state.
+     *
+     * @param allConfig whether to include settings that the topic does not override
+     * @throws NotFoundException if the topic does not exist
+     */
+    public static TopicReport of(Admin admin, String name, boolean allConfig) {
+        TopicDescription topic = TopicFinder.find(admin, name);
+        Map<String, @Nullable String> config = new LinkedHashMap<>();
+        for (ConfigValue value : Futures.await(admin.configs().describe(ConfigResource.topic(name)))) {
+            if (allConfig || value.isSetByTopic()) {
+                config.put(value.name(), value.value());
+            }
+        }
+        return new TopicReport(topic, config);
+    }
+
+    /** One row for each topic. */
+    public static Listing list(List<TopicDescription> topics, boolean internal) {
+        Stream<TopicRow> rows = topics.stream()
+                .filter(topic -> internal || !topic.internal())
+                .map(topic -> new TopicRow(
+                        topic.name(),
+                        topic.id(),
+                        topic.internal(),
+                        topic.partitions().size(),
+                        topic.replicationFactor()));
+        return Listing.of(TopicRow.VIEW, rows, "topic", "partitions", "replication_factor");
+    }
+
+    /**
+     * One row for each partition of several topics.
+     *
+     * @param unhealthy only those without a leader, or with a replica that is not in sync
+     */
+    public static Listing partitions(List<TopicDescription> topics, boolean unhealthy) {
+        Stream<PartitionRow> rows = topics.stream()
+                .flatMap(topic -> rows(topic, DEFAULT_MIN_IN_SYNC))
+                .filter(row -> !unhealthy || row.isOffline() || row.isUnderReplicated());
+        return Listing.of(
+                        PartitionRow.VIEW,
+                        rows,
+                        "topic",
+                        "partition",
+                        "leader",
+                        "leader_epoch as epoch",
+                        "replicas",
+                        "isr as in_sync")
+                .orElse("leader", NO_LEADER);
+    }
+
+    /** One row for each partition. */
+    public Listing partitions(Format format) {
+        return Listing.of(
+                        PartitionRow.VIEW,
+                        rows(topic, DEFAULT_MIN_IN_SYNC),
+                        "partition",
+                        "leader",
+                        "leader_epoch as epoch",
+                        "replicas",
+                        "isr as in_sync")
+                .orElse("leader", format == Format.TEXT ? "none" : NO_LEADER);
+    }
+
+    /** The partitions of a topic as the relation has them. */
+    static Stream<PartitionRow> rows(TopicDescription topic, int minInSync) {
+        return topic.partitions().stream()
+                .map(each -> new PartitionRow(
+                        new TopicPartition(topic.name(), each.partition()),
+                        topic.id(),
+                        each.leader(),
+                        each.leaderEpoch(),
+                        each.replicas(),
+                        each.inSync(),
+                        minInSync));
+    }
+
+    /** The whole report as JSON values. */
+    public Map<String, @Nullable Object> document() {
+        Map<String, @Nullable Object> document = new LinkedHashMap<>();
+        document.put("topic", topic.name());
+        document.put("id", topic.id());
+        document.put("internal", topic.internal());
+        document.put("replication_factor", topic.replicationFactor());
+        document.put("config", config);
+        document.put("partitions", partitions(Format.JSON).maps());
+        return document;
+    }
+}

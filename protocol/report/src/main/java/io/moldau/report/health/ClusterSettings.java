@@ -1,0 +1,81 @@
+package io.moldau.report.health;
+
+import io.moldau.admin.ConfigValue;
+import io.moldau.config.ConfigSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings in force.
+ *
+ * @param topics by topic, then key
+ * @param brokers by broker, then key
+ */
+public record ClusterSettings(
+        Map<String, Map<String, ConfigValue>> topics, Map<Integer, Map<String, ConfigValue>> brokers) {
+
+    static final String LEADER_THROTTLE = "leader.replication.throttled.replicas";
+    static final String FOLLOWER_THROTTLE = "follower.replication.throttled.replicas";
+
+    private static final List<String> RATES =
+            List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
+
+    /**
+     * A replication throttle.
+     *
+     * @param option names the topic or the broker on a command line
+     */
+    record Throttle(String option, String key, String value) {
+        @Override
+        public String toString() {
+            return key + "=" + value + " (" + option + ")";
+        }
+    }
+
+    /** A topic's value, or this default when it is not known. */
+    String ofTopic(String topic, String key, String otherwise) {
+        return value(topics.get(topic), key, otherwise);
+    }
+
+    /** A topic's numeric value, or this default when it is not known. */
+    long ofTopic(String topic, String key, long otherwise) {
+        return Long.parseLong(ofTopic(topic, key, Long.toString(otherwise)));
+    }
+
+    /** The numeric value on the first broker that has this key, or this default when none has it. */
+    long ofAnyBroker(String key, long otherwise) {
+        return brokers.values().stream()
+                .filter(values -> values.containsKey(key))
+                .findFirst()
+                .map(values -> Long.parseLong(value(values, key, Long.toString(otherwise))))
+                .orElse(otherwise);
+    }
+
+    /** The throttles in the settings of topics and in the dynamic settings of brokers. */
+    List<Throttle> throttles() {
+        List<Throttle> found = new ArrayList<>();
+        topics.forEach((topic, values) -> List.of(LEADER_THROTTLE, FOLLOWER_THROTTLE)
+                .forEach(key -> add(value(values, key, ""), key, "--topic " + topic, found)));
+        brokers.forEach((broker, values) -> RATES.forEach(key -> {
+            ConfigValue rate = values.get(key);
+            if (rate != null && rate.source() == ConfigSource.DYNAMIC_BROKER_CONFIG) {
+                add(value(values, key, ""), key, "--broker " + broker, found);
+            }
+        }));
+        return found;
+    }
+
+    private static void add(String value, String key, String option, List<Throttle> to) {
+        if (!value.isEmpty()) {
+            to.add(new Throttle(option, key, value));
+        }
+    }
+
+    private static String value(@Nullable Map<String, ConfigValue> values, String key, String otherwise) {
+        ConfigValue found = values == null ? null : values.get(key);
+        String value = found == null ? null : found.value();
+        return value == null ? otherwise : value;
+    }
+}

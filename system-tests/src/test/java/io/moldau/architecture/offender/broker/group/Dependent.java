@@ -1,6 +1,0 @@
-package io.moldau.architecture.offender.broker.group;
-
-/** Has dependencies that the rules forbid. */
-abstract class Dependent {
-    abstract io.moldau.architecture.offender.broker.network.Marker dependency0();
-}

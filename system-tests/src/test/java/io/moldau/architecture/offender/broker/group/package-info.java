@@ -1,5 +1,0 @@
-/** Breaks rules on purpose; see {@link io.moldau.architecture}. */
-@NullMarked
-package io.moldau.architecture.offender.broker.group;
-
-import org.jspecify.annotations.NullMarked;

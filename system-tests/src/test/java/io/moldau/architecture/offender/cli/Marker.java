@@ -1,0 +1,4 @@
+package io.moldau.architecture.offender.cli;
+
+/** The target of a forbidden dependency. */
+public final class Marker {}
