@@ -28,9 +28,9 @@ public interface ApiHandler<Q extends ApiMessage> {
         return api().highestVersion();
     }
 
-    /** Whether only Moldau's own clients see the API in ApiVersions, because Kafka has no such API. */
+    /** Whether only Moldau's own clients see the API in ApiVersions. */
     default boolean isOurs() {
-        return false;
+        return api().isOwn();
     }
 
     /**

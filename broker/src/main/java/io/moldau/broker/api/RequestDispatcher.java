@@ -6,7 +6,9 @@ import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.security.acl.ApiPermissions;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.Messages;
@@ -42,32 +44,6 @@ public final class RequestDispatcher implements RequestHandler {
             ApiKey.STOP_REPLICA,
             ApiKey.ALTER_PARTITION,
             ApiKey.WRITE_TXN_MARKERS);
-
-    /**
-     * The changes that administrators order. One whose client has given up is not carried out: the administrator may
-     * have ordered something else since, through another broker.
-     */
-    private static final Set<ApiKey> ADMINISTRATIVE = EnumSet.of(
-            ApiKey.ALTER_CLIENT_QUOTAS,
-            ApiKey.ALTER_CONFIGS,
-            ApiKey.ALTER_PARTITION_REASSIGNMENTS,
-            ApiKey.ALTER_QUORUM,
-            ApiKey.ALTER_RULES,
-            ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
-            ApiKey.CREATE_ACLS,
-            ApiKey.CREATE_PARTITIONS,
-            ApiKey.CREATE_TOPICS,
-            ApiKey.DELETE_ACLS,
-            ApiKey.DELETE_GROUPS,
-            ApiKey.DELETE_RECORDS,
-            ApiKey.DELETE_TOPICS,
-            ApiKey.ELECT_LEADERS,
-            ApiKey.EXPIRE_DELEGATION_TOKEN,
-            ApiKey.INCREMENTAL_ALTER_CONFIGS,
-            ApiKey.MIGRATE_METADATA,
-            ApiKey.OFFSET_DELETE,
-            ApiKey.RENEW_DELEGATION_TOKEN,
-            ApiKey.UPDATE_FEATURES);
 
     private final Map<ApiKey, ApiHandler<?>> handlers = new EnumMap<>(ApiKey.class);
     private final long maxElements;
@@ -170,7 +146,11 @@ public final class RequestDispatcher implements RequestHandler {
         if (acls != null) {
             ApiPermissions.of(handler.api()).check(message, request.access());
         }
-        if (ADMINISTRATIVE.contains(handler.api())) {
+        if (handler.api().needsBrokerListener() && !request.isOnBrokerListener()) {
+            throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        }
+        if (handler.api().isAdministrative()) {
+            // An administrator who has given up may have ordered something else since, through another broker.
             request.runIfAwaited(() -> handler.handle(request, message));
         } else {
             handler.handle(request, message);

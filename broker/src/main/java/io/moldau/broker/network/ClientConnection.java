@@ -111,6 +111,10 @@ final class ClientConnection implements ConnectionHandler {
         return metrics;
     }
 
+    boolean isBetweenBrokers() {
+        return throttle.isBetweenBrokers();
+    }
+
     /** Whether a response can still be sent. */
     boolean isOpen() {
         return connection != null;

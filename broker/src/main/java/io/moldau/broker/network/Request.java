@@ -146,6 +146,11 @@ public final class Request {
         return quotas;
     }
 
+    /** Whether brokers use the listener that accepted the client. */
+    public boolean isOnBrokerListener() {
+        return connection.isBetweenBrokers();
+    }
+
     /** The name of the listener that accepted the client. */
     public String listener() {
         return connection.metrics().listener();

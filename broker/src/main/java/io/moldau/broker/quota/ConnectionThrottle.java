@@ -88,7 +88,8 @@ public final class ConnectionThrottle {
         }
     }
 
-    boolean isBetweenBrokers() {
+    /** Whether brokers use the listener that accepted the connection. */
+    public boolean isBetweenBrokers() {
         return betweenBrokers;
     }
 

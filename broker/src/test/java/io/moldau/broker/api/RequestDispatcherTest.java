@@ -19,6 +19,8 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.ApiVersion;
+import io.moldau.protocol.message.ControlledShutdownRequest;
+import io.moldau.protocol.message.ControlledShutdownResponse;
 import io.moldau.protocol.message.ListGroupsRequest;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.message.MetadataRequest;
@@ -28,6 +30,8 @@ import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.transport.LeakGuard;
 import io.moldau.protocol.wire.WireReader;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -123,6 +127,46 @@ class RequestDispatcherTest {
                     assertThat(client.isClosedByBroker()).isTrue();
                 }
             }
+        }
+    }
+
+    @Test
+    void anApiThatNeedsTheListenerOfBrokersIsRefusedOnAnother() throws Exception {
+        Map<String, String> twoListeners = Map.of(
+                "listeners", "PLAINTEXT://localhost:0,CLIENTS://localhost:0",
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT");
+        var dispatcher = new RequestDispatcher(List.of(new Shutdown()), () -> FinalizedFeatures.UNKNOWN, HEAP_BYTES);
+        try (TestBroker broker = new TestBroker(dispatcher, twoListeners)) {
+            assertThat(shutDown(broker.port())).isEqualTo(ErrorCode.NONE);
+            assertThat(shutDown(broker.server().port("CLIENTS"))).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        }
+    }
+
+    private static ErrorCode shutDown(int port) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.header(ApiKey.CONTROLLED_SHUTDOWN.id(), 1, 1, 10 + Integer.BYTES)
+                    .rawInt(1)
+                    .flush();
+            return ErrorCode.of(ByteBuffer.wrap(client.responseBytes()).getShort(Integer.BYTES));
+        }
+    }
+
+    private static final class Shutdown implements ApiHandler<ControlledShutdownRequest> {
+        @Override
+        public ApiKey api() {
+            return ApiKey.CONTROLLED_SHUTDOWN;
+        }
+
+        @Override
+        public void handle(Request request, ControlledShutdownRequest message) {
+            request.respond(ControlledShutdownResponse.builder().build());
+        }
+
+        @Override
+        public ApiMessage failure(ControlledShutdownRequest message, ApiException error) {
+            return ControlledShutdownResponse.builder()
+                    .errorCode(error.error().code())
+                    .build();
         }
     }
 

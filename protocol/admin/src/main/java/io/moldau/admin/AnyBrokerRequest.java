@@ -1,6 +1,5 @@
 package io.moldau.admin;
 
-import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataResponse;
@@ -9,29 +8,17 @@ import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A request that every broker can answer. A read is repeated when a broker is slow or disconnects. Any other request is
+ * A request that every broker can answer. A cheap read is repeated when a broker is slow or disconnects. Any other request is
  * sent once, because it may have taken effect without a response. On the client's loop.
  */
 final class AnyBrokerRequest<R extends ApiMessage> {
 
     /** After this time without a response, a read goes to a second broker as well. */
     private static final int SECOND_REQUEST_MS = 1_000;
-
-    private static final Set<ApiKey> READS = Set.of(
-            ApiKey.API_VERSIONS,
-            ApiKey.METADATA,
-            ApiKey.FIND_COORDINATOR,
-            ApiKey.DESCRIBE_BROKER,
-            ApiKey.DESCRIBE_CONFIGS,
-            ApiKey.DESCRIBE_CLIENT_QUOTAS,
-            ApiKey.DESCRIBE_QUORUM,
-            ApiKey.DESCRIBE_DELEGATION_TOKEN,
-            ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS);
 
     private final RequestRouter router;
     private final ClusterClient client;
@@ -54,7 +41,7 @@ final class AnyBrokerRequest<R extends ApiMessage> {
 
     /** @param readAttempts after how many disconnects a read fails */
     void send(int readAttempts) {
-        if (!READS.contains(request.apiKey())) {
+        if (!request.apiKey().isCheapRead()) {
             sendOnce();
             return;
         }

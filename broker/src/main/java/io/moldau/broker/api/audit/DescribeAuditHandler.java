@@ -23,11 +23,6 @@ public final class DescribeAuditHandler implements ApiHandler<DescribeAuditReque
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeAuditRequest message) {
         request.on(auditor.loop()).execute(() -> request.respond(auditor.describe(message.jobId())));
     }

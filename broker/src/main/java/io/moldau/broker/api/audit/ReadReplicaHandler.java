@@ -31,11 +31,6 @@ public final class ReadReplicaHandler implements ApiHandler<ReadReplicaRequest> 
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, ReadReplicaRequest message) {
         var id = new TopicPartition(message.topic(), message.partition());
         PartitionShard shard = partitions.shardOf(id);

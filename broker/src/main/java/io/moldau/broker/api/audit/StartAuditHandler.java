@@ -26,11 +26,6 @@ public final class StartAuditHandler implements ApiHandler<StartAuditRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, StartAuditRequest message) {
         Set<TopicPartition> partitions = message.partitions().stream()
                 .map(each -> new TopicPartition(each.topic(), each.partition()))

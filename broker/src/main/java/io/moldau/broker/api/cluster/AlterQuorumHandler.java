@@ -26,11 +26,6 @@ public final class AlterQuorumHandler implements ApiHandler<AlterQuorumRequest> 
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, AlterQuorumRequest message) {
         QuorumAdmin admin = calls.requireAdmin();
         int id = message.brokerId();

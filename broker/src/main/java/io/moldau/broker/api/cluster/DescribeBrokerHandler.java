@@ -41,11 +41,6 @@ public final class DescribeBrokerHandler implements ApiHandler<DescribeBrokerReq
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeBrokerRequest message) {
         request.respond(DescribeBrokerResponse.builder()
                 .brokerId(brokerId)

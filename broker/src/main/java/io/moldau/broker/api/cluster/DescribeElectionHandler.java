@@ -37,11 +37,6 @@ public final class DescribeElectionHandler implements ApiHandler<DescribeElectio
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeElectionRequest message) {
         List<TopicPartition> partitions = message.topics().stream()
                 .flatMap(topic -> topic.partitions().stream().map(number -> new TopicPartition(topic.name(), number)))

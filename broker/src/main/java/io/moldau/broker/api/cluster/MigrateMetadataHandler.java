@@ -30,11 +30,6 @@ public final class MigrateMetadataHandler implements ApiHandler<MigrateMetadataR
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, MigrateMetadataRequest message) {
         StoreKind target = message.toQuorum() ? StoreKind.QUORUM : StoreKind.ZOOKEEPER;
         calls.answer(

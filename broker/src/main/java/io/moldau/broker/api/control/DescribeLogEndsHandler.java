@@ -27,11 +27,6 @@ public final class DescribeLogEndsHandler implements ApiHandler<DescribeLogEndsR
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeLogEndsRequest message) {
         controllerRequests.handle(message, request::respond);
     }

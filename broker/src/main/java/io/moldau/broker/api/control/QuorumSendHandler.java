@@ -45,11 +45,6 @@ public final class QuorumSendHandler implements ApiHandler<QuorumSendRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public boolean isPipelined() {
         return true;
     }

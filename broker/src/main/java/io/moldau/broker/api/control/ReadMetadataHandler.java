@@ -32,11 +32,6 @@ public record ReadMetadataHandler(StoreReads store, Loop loop) implements ApiHan
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, ReadMetadataRequest message) {
         loop.execute(() -> StoreTree.readCluster(store, read -> request.respond(response(message, read))));
     }

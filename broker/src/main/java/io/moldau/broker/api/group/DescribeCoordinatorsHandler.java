@@ -31,11 +31,6 @@ public final class DescribeCoordinatorsHandler implements ApiHandler<DescribeCoo
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeCoordinatorsRequest message) {
         coordinators.describe(request.loop(), statuses -> request.respond(response(statuses)));
     }

@@ -24,11 +24,6 @@ public final class CancelJobHandler implements ApiHandler<CancelJobRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, CancelJobRequest message) {
         jobs.cancel(
                 message.jobId(),

@@ -25,11 +25,6 @@ public final class DescribeJobsHandler implements ApiHandler<DescribeJobsRequest
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeJobsRequest message) {
         jobs.describe(all -> request.respond(
                 new DescribeJobsResponse(ErrorCode.NONE.code(), JobRelations.encode(all, message.jobId()))));

@@ -22,11 +22,6 @@ public final class PlanScanHandler implements ApiHandler<PlanScanRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, PlanScanRequest message) {
         scanner.plan(message, request::respond);
     }

@@ -26,11 +26,6 @@ public final class ScanHandler implements ApiHandler<ScanRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, ScanRequest message) {
         Loop loop = request.on(scans.loop());
         if (message.scanId() == Scans.NEW_SCAN) {

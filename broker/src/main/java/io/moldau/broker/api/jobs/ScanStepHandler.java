@@ -22,11 +22,6 @@ public final class ScanStepHandler implements ApiHandler<ScanStepRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public boolean isPipelined() {
         return true;
     }

@@ -28,11 +28,6 @@ public final class DescribeRelationsHandler implements ApiHandler<DescribeRelati
         return ApiKey.DESCRIBE_RELATIONS;
     }
 
-    @Override
-    public boolean isOurs() {
-        return true;
-    }
-
     /** The first lookup loads the definitions, for which records must not wait. */
     @Override
     public void handle(Request request, DescribeRelationsRequest message) {

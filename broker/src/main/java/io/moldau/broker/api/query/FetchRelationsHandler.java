@@ -23,11 +23,6 @@ public final class FetchRelationsHandler implements ApiHandler<FetchRelationsReq
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, FetchRelationsRequest message) {
         fragments.answer(message, request::respond);
     }

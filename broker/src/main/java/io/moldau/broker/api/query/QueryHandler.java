@@ -24,11 +24,6 @@ public final class QueryHandler implements ApiHandler<QueryRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, QueryRequest message) {
         request.parked();
         CompletableFuture<QueryResponse> response = queries.answer(message, request.access());

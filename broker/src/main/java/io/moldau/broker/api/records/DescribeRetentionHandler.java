@@ -40,11 +40,6 @@ public final class DescribeRetentionHandler implements ApiHandler<DescribeRetent
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeRetentionRequest body) {
         List<Call<Integer>> calls = new ArrayList<>();
         for (RetentionTopic topic : body.topics()) {

@@ -19,11 +19,6 @@ public record AlterRulesHandler(Rules rules) implements ApiHandler<AlterRulesReq
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, AlterRulesRequest message) {
         var unused = rules.alter(message)
                 .whenComplete((stored, error) -> request.respond(

@@ -30,11 +30,6 @@ public record DescribeRulesHandler(Rules rules) implements ApiHandler<DescribeRu
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeRulesRequest message) {
         boolean seesAll = request.access().allowsQuietly(Permission.ALTER_CLUSTER);
         RuleReport report = rules.report();

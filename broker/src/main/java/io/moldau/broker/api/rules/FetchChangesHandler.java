@@ -17,11 +17,6 @@ public record FetchChangesHandler(LocalChanges changes) implements ApiHandler<Fe
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, FetchChangesRequest message) {
         changes.fetch(message, request::respond);
     }

@@ -24,11 +24,6 @@ public final class AlterStrayHandler implements ApiHandler<AlterStrayRequest> {
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, AlterStrayRequest message) {
         StrayCalls.answer(
                 request,

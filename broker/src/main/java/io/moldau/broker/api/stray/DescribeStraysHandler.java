@@ -28,11 +28,6 @@ public final class DescribeStraysHandler implements ApiHandler<DescribeStraysReq
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, DescribeStraysRequest message) {
         Set<TopicPartition> replicas = message.replicas().stream()
                 .map(each -> new TopicPartition(each.topic(), each.partition()))

@@ -29,11 +29,6 @@ public final class OverridePartitionHandler implements ApiHandler<OverridePartit
     }
 
     @Override
-    public boolean isOurs() {
-        return true;
-    }
-
-    @Override
     public void handle(Request request, OverridePartitionRequest message) {
         var override = new PartitionOverride(
                 new TopicPartition(message.topic(), message.partition()),

@@ -53,6 +53,24 @@ class ApiKeyTest {
         assertThat(ApiKey.values()).extracting(key -> (int) key.id()).isEqualTo(expected);
     }
 
+    /** Kafka's keys are below 1000, also those that are newer than the classes here. */
+    @Test
+    void ownApisHaveKeysFrom1000() {
+        assertThat(ApiKey.values()).allMatch(key -> key.isOwn() == (key.id() >= 1000));
+    }
+
+    @Test
+    void brokersSendEachOtherWhatKafkaCallsClusterActions() {
+        for (ApiKeys kafkas : ApiKeys.values()) {
+            ApiKey key = ApiKey.byId(kafkas.id);
+            if (key != null && key != ApiKey.DESCRIBE_QUORUM && key != ApiKey.UPDATE_FEATURES) { // tools send these
+                assertThat(key.isBetweenBrokers(key.lowestVersion()))
+                        .as(key.apiName())
+                        .isEqualTo(kafkas.clusterAction);
+            }
+        }
+    }
+
     private static IntStream range(int first, int last) {
         return IntStream.rangeClosed(first, last);
     }

@@ -1,9 +1,20 @@
 package io.moldau.protocol.generator;
 
 import java.util.Locale;
+import java.util.Set;
 
-/** One API: a request and its response, which share their versions. */
-public record Api(int key, String name, MessageSchema request, MessageSchema response) {
+/**
+ * One API: a request and its response, which share their versions.
+ *
+ * @param betweenBrokersFrom the first version that brokers send to each other; beyond the last version if there is none
+ */
+public record Api(
+        int key,
+        String name,
+        int betweenBrokersFrom,
+        Set<Trait> traits,
+        MessageSchema request,
+        MessageSchema response) {
 
     public Versions versions() {
         return request.versions();

@@ -22,13 +22,15 @@ final class ApiKeyEmitter {
         for (int i = 0; i < apis.size(); i++) {
             Api api = apis.get(i);
             out.line(
-                    "$($, \"$\", $, $, $)$",
+                    "$($, \"$\", $, $, $, $, $)$",
                     api.constant(),
                     api.key(),
                     api.name(),
                     api.versions().low(),
                     api.versions().high(),
                     api.flexibleFrom(),
+                    api.betweenBrokersFrom(),
+                    api.traits().stream().mapToInt(Trait::bit).sum(),
                     i + 1 < apis.size() ? "," : ";");
         }
         int highest = apis.get(apis.size() - 1).key();
@@ -39,13 +41,18 @@ final class ApiKeyEmitter {
         out.line("private final String apiName;");
         out.line("private final short lowestVersion;");
         out.line("private final short highestVersion;");
-        out.line("private final int flexibleFrom;").blank();
-        out.line("ApiKey(int id, String apiName, int lowestVersion, int highestVersion, int flexibleFrom) {");
+        out.line("private final int flexibleFrom;");
+        out.line("private final int betweenBrokersFrom;");
+        out.line("private final int traits;").blank();
+        out.line("ApiKey(int id, String apiName, int lowestVersion, int highestVersion, int flexibleFrom,"
+                + " int betweenBrokersFrom, int traits) {");
         out.line("this.id = (short) id;");
         out.line("this.apiName = apiName;");
         out.line("this.lowestVersion = (short) lowestVersion;");
         out.line("this.highestVersion = (short) highestVersion;");
-        out.line("this.flexibleFrom = flexibleFrom;").line("}");
+        out.line("this.flexibleFrom = flexibleFrom;");
+        out.line("this.betweenBrokersFrom = betweenBrokersFrom;");
+        out.line("this.traits = traits;").line("}");
         method(
                 "The API with this id, or null",
                 "static @Nullable ApiKey byId(int id)",
@@ -62,6 +69,13 @@ final class ApiKeyEmitter {
                 "Whether this version has compact lengths and tagged fields",
                 "boolean isFlexible(int version)",
                 "version >= flexibleFrom");
+        method(
+                "Whether brokers send this version to each other, and producers and consumers do not",
+                "boolean isBetweenBrokers(int version)",
+                "version >= betweenBrokersFrom");
+        for (Trait trait : Trait.values()) {
+            method(trait.doc(), "boolean " + trait.method() + "()", "(traits & " + trait.bit() + ") != 0");
+        }
         out.line("}");
         return out.toString();
     }

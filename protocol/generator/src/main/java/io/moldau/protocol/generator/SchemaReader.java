@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
  * Without {@code versions} a field exists in all versions. With a question mark a field may be null in all of its
  * versions, with {@code "nullable": "7+"} only in some. The first field of a struct's type lists the struct's fields;
  * later fields only name the struct.
+ *
+ * <p>Before its fields an API names its {@link Trait traits}, and in {@code "betweenBrokers": "4+"} the versions that
+ * brokers send to each other.
  */
 public final class SchemaReader {
 
@@ -41,9 +46,12 @@ public final class SchemaReader {
 
     private SchemaReader(JsonNode json) {
         this.versions = Versions.parse(text(json, "versions"), -1);
-        this.flexibleFrom = json.has("flexible")
-                ? Versions.parse(text(json, "flexible"), versions.high()).low()
-                : versions.high() + 1;
+        this.flexibleFrom = firstOf(json, "flexible", versions);
+    }
+
+    /** Where the range of this name begins; beyond the last version without one. */
+    private static int firstOf(JsonNode json, String name, Versions all) {
+        return json.has(name) ? Versions.parse(text(json, name), all.high()).low() : all.high() + 1;
     }
 
     /** The schemas of all APIs in a directory, by key. */
@@ -80,7 +88,10 @@ public final class SchemaReader {
         String name = text(json, "name");
         MessageSchema request = new SchemaReader(json).message(name + "Request", json.path("request"));
         MessageSchema response = new SchemaReader(json).message(name + "Response", json.path("response"));
-        return new Api(json.path("key").asInt(), name, request, response);
+        Set<Trait> traits = EnumSet.noneOf(Trait.class);
+        json.path("traits").forEach(word -> traits.add(Trait.named(word.asText())));
+        int betweenBrokersFrom = firstOf(json, "betweenBrokers", request.versions());
+        return new Api(json.path("key").asInt(), name, betweenBrokersFrom, traits, request, response);
     }
 
     private static MessageSchema data(JsonNode json) {

@@ -20,6 +20,8 @@ class GenerateTest {
               "name": "PingPong",
               "versions": "0-4",
               "flexible": "3+",
+              "betweenBrokers": "2+",
+              "traits": ["own", "cheapRead"],
               "request": [
                 {"text": "string?", "versions": "1+", "default": null},
                 {"hops": "[Hop]", "nullable": "2+", "fields": [
@@ -52,6 +54,8 @@ class GenerateTest {
         assertThat(api.versions()).isEqualTo(new Versions(0, 4));
         assertThat(api.request().isFlexible(2)).isFalse();
         assertThat(api.request().isFlexible(3)).isTrue();
+        assertThat(api.betweenBrokersFrom()).isEqualTo(2);
+        assertThat(api.traits()).containsExactly(Trait.OWN, Trait.CHEAP_READ);
         assertThat(api.constant()).isEqualTo("PING_PONG");
 
         Field text = api.request().root().fields().get(0);
@@ -100,6 +104,7 @@ class GenerateTest {
         for (String mistake : List.of(
                 SCHEMA.replace("\"uint16\"", "\"uint17\""),
                 SCHEMA.replace("\"uint16\"", "\"Port\""),
+                SCHEMA.replace("cheapRead", "cheap"),
                 SCHEMA.replace("  \"versions\": \"0-4\",\n", ""),
                 SCHEMA.replace("\"uint16\"", "\"Hop\", \"fields\": []"))) {
             Files.writeString(schemas.resolve("PingPong.json"), mistake);
