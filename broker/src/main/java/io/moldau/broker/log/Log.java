@@ -1,5 +1,6 @@
 package io.moldau.broker.log;
 
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -7,6 +8,7 @@ import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.Segment;
+import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -15,6 +17,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,6 @@ public final class Log {
     private final LogDurability durability;
     private final LogAppender appender;
     private final LogReader reader;
-    private final LogSearch search;
     private TopicConfig config;
     private @Nullable Uuid topicId;
     private boolean held;
@@ -50,7 +52,6 @@ public final class Log {
         this.durability = state.durability();
         this.appender = new LogAppender(context, state, cursor);
         this.reader = new LogReader(context, state, cursor);
-        this.search = new LogSearch(context, state, cursor, reader);
         appender.chooseJitter(config.segments());
         compaction().configure(config.compaction());
     }
@@ -72,7 +73,13 @@ public final class Log {
     public void assignTopicId(Uuid id) {
         context.requireWritable();
         topicId = id;
-        durability.writeTopicId(id);
+        context.inBackground(
+                "writing the topic id of",
+                () -> {
+                    PartitionMetadataFile.write(context.disk(), context.directory(), id);
+                    return id;
+                },
+                written -> {});
     }
 
     public long logStartOffset() {
@@ -272,13 +279,33 @@ public final class Log {
         return reader.aborted(fromOffset, slice);
     }
 
-    public LogSearch search() {
-        return search;
+    /** The first record whose timestamp is at least {@code timestamp}, or null. May wait for the disk. */
+    public @Nullable TimestampedOffset offsetForTimestamp(long timestamp) {
+        return reader.offsetForTimestamp(timestamp);
+    }
+
+    /** The first record with the largest timestamp (KIP-734), or null if there is none. May wait for the disk. */
+    public @Nullable TimestampedOffset offsetOfMaxTimestamp() {
+        return reader.offsetOfMaxTimestamp();
+    }
+
+    /** Divides offsets into ranges: see {@link SegmentRange#split}. May wait for the disk. */
+    public List<SegmentRange> split(long startOffset, long endOffset, int rangeBytes, int maxRanges) {
+        return Objects.requireNonNull(reader.search((segments, cursor) ->
+                SegmentRange.split(segments, cursor, startOffset, endOffset, rangeBytes, maxRanges)));
+    }
+
+    /** The first offset of each segment, with the time of the segment's last append. */
+    public List<TimestampedOffset> segmentStarts() {
+        context.requireOpen();
+        return describeSegments(segment ->
+                new TimestampedOffset(segment.lastAppendMs(), Math.max(segment.baseOffset(), state.start()), -1));
     }
 
     /** What the next round of retention does with each segment, and why. May wait for the disk. */
     public List<SegmentRetention> segmentRetention(long nowMs) {
-        return search.retention(config.retention(), nowMs);
+        return Objects.requireNonNull(reader.search(new Retention(
+                config.retention(), state.start(), state.highWatermark(), nowMs, sizeInBytes())::explain));
     }
 
     /** Where an epoch ends in this log: followers and consumers compare it with their own position. */

@@ -6,7 +6,6 @@ import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.FlushHandle;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
-import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,17 +162,6 @@ final class LogDurability {
                     },
                     forced -> directoryDurable = forced != null);
         }
-    }
-
-    /** Starts to write a topic id that was unknown. */
-    void writeTopicId(Uuid id) {
-        context.inBackground(
-                "writing the topic id of",
-                () -> {
-                    PartitionMetadataFile.write(context.disk(), context.directory(), id);
-                    return id;
-                },
-                written -> {});
     }
 
     private void forceDirectory() throws IOException {

@@ -14,6 +14,7 @@ import io.moldau.broker.log.recovery.CorruptTail;
 import io.moldau.broker.log.recovery.IndexCheck;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.recovery.StaleFiles;
+import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
@@ -81,7 +82,7 @@ public final class LogLoader {
         var stale = new StaleFiles(disk, directory, recovery.cursor());
         Set<String> files = stale.clear(trustedOffsets(context, lastRun));
         var quarantine = new Quarantine(context, files);
-        List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? StoredEpochs.read(context) : List.of();
+        List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
         for (OffsetRange missing : stale.missing()) {
@@ -116,7 +117,7 @@ public final class LogLoader {
             LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
             epochs.clear();
         }
-        StoredEpochs.restoreOldest(recovery.cursor(), context, segments, epochs, startOffset);
+        restoreOldestEpochs(recovery.cursor(), context, segments, epochs, startOffset);
 
         long endOffset = segments.active().endOffset();
         epochs.truncateFromEnd(endOffset);
@@ -429,5 +430,45 @@ public final class LogLoader {
             LOG.warn("The topic id of {} is unknown: {}", context.partition(), e.getMessage());
             return null;
         }
+    }
+
+    /** The epochs in the file, or null if the file is damaged. */
+    private static @Nullable List<EpochStart> readEpochs(LogContext context) throws IOException {
+        try {
+            return LeaderEpochFile.read(context.disk(), context.directory());
+        } catch (MalformedFileException e) {
+            LOG.warn("The leader epochs of {} are damaged: {}", context.partition(), e.getMessage());
+            return null;
+        }
+    }
+
+    /**
+     * Reads the epochs of the batches before the first known epoch. The file of epochs follows a raised log start
+     * offset sooner than its checkpoint does, so a restart can bring back records that the file no longer covers.
+     */
+    private static void restoreOldestEpochs(
+            BatchCursor cursor, LogContext context, SegmentList segments, LeaderEpochs epochs, long startOffset)
+            throws IOException {
+        List<EpochStart> known = epochs.entries();
+        long knownFrom =
+                known.isEmpty() ? segments.active().endOffset() : known.get(0).startOffset();
+        if (knownFrom <= startOffset) {
+            return;
+        }
+
+        epochs.clear();
+        try {
+            for (Segment segment : segments.all().subList(0, segments.floor(knownFrom - 1) + 1)) {
+                segment.start(cursor, 0, segment.sizeInBytes());
+                while (cursor.next() && cursor.batch().baseOffset() < knownFrom) {
+                    epochs.assign(
+                            cursor.batch().partitionLeaderEpoch(),
+                            cursor.batch().baseOffset());
+                }
+            }
+        } catch (CorruptSegmentException e) {
+            LOG.warn("Some leader epochs of {} stay unknown: {}", context.partition(), e.getMessage());
+        }
+        known.forEach(entry -> epochs.assign(entry.epoch(), entry.startOffset()));
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds batches by offset in a log's segments. A reader neither gets nor passes offsets in the {@link Quarantine}.
+ * Finds batches by offset or by timestamp in a log's segments. A reader neither gets nor passes offsets in the {@link Quarantine}.
  * Other damage that it meets requests an audit; an I/O error takes
  * the directory offline. Owned by the log.
  */
@@ -180,18 +180,44 @@ final class LogReader {
         return (int) (cursor.batch().nextOffset() <= damaged.start() ? cursor.nextPosition() : cursor.position());
     }
 
-    /** If reads are verified, the end of the valid batches from the cursor's on; the cursor returns to that batch. */
+    /**
+     * If reads are verified, the end of the valid batches that fit into {@code maxBytes}, from the cursor's batch on,
+     * which always counts. The cursor returns to that batch. A defect of a later batch ends the read before it, and the
+     * next read reports it.
+     *
+     * @throws CorruptSegmentException if the first batch is damaged
+     */
     private int verifiedEnd(Segment segment, int maxBytes, int end) throws IOException {
         BatchChecksum checksum = state.integrity().readChecksum();
-        return checksum == null
-                ? end
-                : ReadVerification.validEnd(
-                        segment,
-                        cursor,
-                        checksum,
-                        maxBytes,
-                        end,
-                        state.compaction().mayHaveGaps());
+        if (checksum == null) {
+            return end;
+        }
+        boolean mayHaveGaps = state.compaction().mayHaveGaps();
+        int first = (int) cursor.position();
+        if (!cursor.isCrcValid(checksum)) {
+            throw new CorruptSegmentException(segment.logPath(), first, "the checksum does not match");
+        }
+        long limit = Math.min(end, (long) first + maxBytes);
+        long validEnd = cursor.nextPosition();
+        while (nextFollows(mayHaveGaps) && cursor.nextPosition() <= limit && cursor.isCrcValid(checksum)) {
+            validEnd = cursor.nextPosition();
+        }
+        segment.start(cursor, first, end);
+        cursor.next();
+        return (int) validEnd;
+    }
+
+    /** Moves to the next batch, and checks its base offset, which no checksum covers. */
+    private boolean nextFollows(boolean mayHaveGaps) throws IOException {
+        long expected = cursor.batch().nextOffset();
+        try {
+            return cursor.next()
+                    && (mayHaveGaps
+                            ? cursor.batch().baseOffset() >= expected
+                            : cursor.batch().baseOffset() == expected);
+        } catch (CorruptSegmentException e) {
+            return false;
+        }
     }
 
     /** {@code sendfile} would break the connection at the end of a short file, and no read would ever get that far. */
@@ -237,8 +263,50 @@ final class LogReader {
         }
     }
 
+    /** See {@link Log#offsetForTimestamp}. */
+    @Nullable
+    TimestampedOffset offsetForTimestamp(long timestamp) {
+        TimestampedOffset found =
+                search((all, batches) -> new TimestampSearch(all, batches, state.start()).first(timestamp));
+        requireUndamagedBelow(found == null ? state.end() : found.offset() + 1);
+        return found;
+    }
+
+    /** See {@link Log#offsetOfMaxTimestamp}. */
+    @Nullable
+    TimestampedOffset offsetOfMaxTimestamp() {
+        requireUndamagedBelow(state.end());
+        return search((all, batches) -> new TimestampSearch(all, batches, state.start()).maxTimestamp());
+    }
+
+    /** A damaged batch may have the timestamp that a search wants. */
+    private void requireUndamagedBelow(long offset) {
+        OffsetRange damaged = quarantine.firstDamaged(state.start(), offset);
+        if (damaged != null) {
+            throw quarantine.refusal(damaged);
+        }
+    }
+
+    /** A question that spans the segments. */
+    interface Search<T> {
+        @Nullable
+        T run(SegmentList segments, BatchCursor cursor) throws IOException;
+    }
+
+    /** Answers a question. May wait for the disk, and fails at damage as a read does. */
+    <T> @Nullable T search(Search<T> search) {
+        context.requireOpen();
+        try {
+            return search.run(segments, cursor);
+        } catch (CorruptSegmentException | IOException e) {
+            throw failureFrom(state.start(), e);
+        } finally {
+            cursor.stop();
+        }
+    }
+
     /** The error for a failure anywhere from an offset on. Suspects known damage, or else all these sealed segments. */
-    ApiException failureFrom(long offset, Exception error) {
+    private ApiException failureFrom(long offset, Exception error) {
         OffsetRange known = quarantine.firstDamaged(offset, state.end());
         var sealed =
                 new OffsetRange(offset, Math.max(offset + 1, state.integrity().sealedEnd()));

@@ -206,7 +206,7 @@ final class LeaderState {
      */
     ReadResult read(Replica replica, ReadRequest request) {
         requireFollower(replica, request.currentLeaderEpoch());
-        ReadResult mismatch = LogReading.checkPosition(log, request);
+        ReadResult mismatch = Reads.checkPosition(log, request);
         if (mismatch != null) {
             return mismatch;
         }
@@ -215,7 +215,7 @@ final class LeaderState {
         completeDeletions();
         // A caught-up in-sync follower needs no further read until the log grows. Whether another
         // follower may join the ISR also depends on other things, such as whether its broker is live.
-        ReadResult records = LogReading.records(log, request, isr.mayContain(replica.brokerId()), throttle(replica));
+        ReadResult records = Reads.records(log, request, isr.mayContain(replica.brokerId()), throttle(replica));
         if (role().adding().contains(replica.brokerId())) {
             ports.metrics()
                     .total()

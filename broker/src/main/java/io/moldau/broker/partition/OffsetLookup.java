@@ -39,11 +39,11 @@ final class OffsetLookup {
         } else if (timestamp == LATEST_TIERED) {
             return NOT_FOUND;
         } else if (timestamp == MAX_TIMESTAMP) {
-            return visible(log.search().offsetOfMaxTimestamp(), end);
+            return visible(log.offsetOfMaxTimestamp(), end);
         } else if (timestamp < 0) {
             throw new ApiException(ErrorCode.UNSUPPORTED_VERSION, "timestamp " + timestamp + " has no meaning here");
         }
-        return visible(log.search().offsetForTimestamp(timestamp), end);
+        return visible(log.offsetForTimestamp(timestamp), end);
     }
 
     /**
@@ -66,7 +66,7 @@ final class OffsetLookup {
         if (timestamp == EARLIEST) {
             return maxOffsets < 1 ? List.of() : List.of(log.logStartOffset());
         }
-        List<TimestampedOffset> starts = new ArrayList<>(log.search().segmentStarts());
+        List<TimestampedOffset> starts = new ArrayList<>(log.segmentStarts());
         starts.add(new TimestampedOffset(nowMs, log.endOffset(), -1));
         Collections.reverse(starts);
         return starts.stream()

@@ -304,12 +304,12 @@ class DamageTest {
         }
         for (int i = BATCHES - 1; i >= 0; i--) {
             long timestamp = FIRST_TIMESTAMP + i;
-            assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(timestamp)))
+            assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(timestamp)))
                             .map(TimestampedOffset::offset))
                     .as(what)
                     .contains(i * 2L);
         }
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetOfMaxTimestamp()))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetOfMaxTimestamp()))
                         .map(TimestampedOffset::timestamp))
                 .as(what)
                 .contains(FIRST_TIMESTAMP + BATCHES - 1);

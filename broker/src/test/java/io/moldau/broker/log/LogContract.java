@@ -272,18 +272,18 @@ abstract class LogContract {
         for (int i = 0; i < 50; i++) {
             fixture.append(log, Batches.of(2, 1000 + i * 10L));
         }
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(0))))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(0))))
                 .contains(new TimestampedOffset(1000, 0, 0));
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(1101))))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(1101))))
                 .contains(new TimestampedOffset(1110, 22, 0));
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(1490))))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(1490))))
                 .contains(new TimestampedOffset(1490, 98, 0));
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(1491))))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(1491))))
                 .isEmpty();
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetOfMaxTimestamp())))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetOfMaxTimestamp())))
                 .contains(new TimestampedOffset(1490, 98, 0));
         fixture.run(() -> log.advanceLogStartOffset(41));
-        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(0))))
+        assertThat(fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(0))))
                 .contains(new TimestampedOffset(1200, 41, 0));
     }
 
@@ -384,9 +384,7 @@ abstract class LogContract {
         fixture.storeLoop.call(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
         fixture.scheduler.runReady();
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.onLoop(() -> log.read(0, 100, 1, true)));
-        assertError(
-                ErrorCode.KAFKA_STORAGE_ERROR,
-                () -> fixture.run(() -> log.search().offsetForTimestamp(1)));
+        assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.run(() -> log.offsetForTimestamp(1)));
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.run(log::flush));
         fixture.run(() -> log.deleteOldSegments(fixture.nowMs()));
         fixture.run(log::closeIdleFiles);

@@ -177,7 +177,7 @@ final class LogFixture {
     }
 
     int segmentCount(Log log) {
-        return onLoop(() -> log.search().segmentStarts().size());
+        return onLoop(() -> log.segmentStarts().size());
     }
 
     void run(Runnable action) {

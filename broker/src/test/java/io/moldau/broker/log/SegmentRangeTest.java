@@ -45,7 +45,7 @@ class SegmentRangeTest {
             fixture.append(log, Batches.ofSize(900, 0));
         }
         List<SegmentRange> ranges = new ArrayList<>();
-        fixture.run(() -> ranges.addAll(log.search().split(6, 39, rangeBytes, maxRanges)));
+        fixture.run(() -> ranges.addAll(log.split(6, 39, rangeBytes, maxRanges)));
         assertThat(ranges).hasSize(expected);
         assertThat(ranges.stream().flatMapToLong(range -> LongStream.range(range.startOffset(), range.endOffset())))
                 .isEqualTo(LongStream.range(6, 39).boxed().toList());

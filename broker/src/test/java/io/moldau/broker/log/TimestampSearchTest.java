@@ -43,11 +43,11 @@ class TimestampSearchTest {
     }
 
     private Optional<TimestampedOffset> search(Log log, long timestamp) {
-        return fixture.onLoop(() -> Optional.ofNullable(log.search().offsetForTimestamp(timestamp)));
+        return fixture.onLoop(() -> Optional.ofNullable(log.offsetForTimestamp(timestamp)));
     }
 
     private Optional<TimestampedOffset> maxTimestamp(Log log) {
-        return fixture.onLoop(() -> Optional.ofNullable(log.search().offsetOfMaxTimestamp()));
+        return fixture.onLoop(() -> Optional.ofNullable(log.offsetOfMaxTimestamp()));
     }
 
     @Test

@@ -91,12 +91,12 @@ public final class ReplicaScanner {
             end = replica.reads().findOffset(reader, LATEST_OFFSET, ANY_EPOCH).offset();
             start = Math.max(start, log.logStartOffset());
             if (request.sinceMs() >= 0) {
-                TimestampedOffset first = log.search().offsetForTimestamp(request.sinceMs());
+                TimestampedOffset first = log.offsetForTimestamp(request.sinceMs());
                 start = first == null ? end : Math.max(start, first.offset());
             }
         }
         int maxRanges = Math.max(1, Math.min(request.maxRanges(), MAX_TASKS_PER_PARTITION));
-        List<SegmentRange> ranges = start < end ? log.search().split(start, end, TASK_BYTES, maxRanges) : List.of();
+        List<SegmentRange> ranges = start < end ? log.split(start, end, TASK_BYTES, maxRanges) : List.of();
         return PlanScanResponse.builder()
                 .compacted(log.config().compaction().enabled())
                 .ranges(ranges.stream()

@@ -112,7 +112,7 @@ class ReplicaAuditTest {
         replica.restart();
         assertThat(replica.readFrom(0)).isEqualTo(10);
         assertThat(replica.readFrom(12)).isEqualTo(40);
-        assertThatThrownBy(() -> replica.run(() -> replica.log.search().offsetForTimestamp(1_015)))
+        assertThatThrownBy(() -> replica.run(() -> replica.log.offsetForTimestamp(1_015)))
                 .hasMessage("offsets 10 to 11 of orders-0 are damaged");
         replica.quarantine().onAuditNeeded(() -> {});
         assertThatThrownBy(() -> replica.read(10))
