@@ -349,7 +349,10 @@ class DiskFailureTest {
         otherDisk.crash(new SplittableRandom(1));
         fixture.bootId = "second boot";
         fixture.open();
-        fixture.log(new TopicPartition("lost", 0), ReplicaStatus.IN_SYNC);
+        Log created = fixture.log(new TopicPartition("lost", 0), ReplicaStatus.IN_SYNC);
+        assertThat(created.endOffset()).isZero();
+        // A directory that may be a mount point would get no log while there is another.
+        assertThat(created.dir().name()).isEqualTo(otherDisk.name());
     }
 
     @Test
