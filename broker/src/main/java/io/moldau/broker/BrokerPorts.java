@@ -68,53 +68,6 @@ public record BrokerPorts(
         List<String> holds,
         Alarms alarms) {
 
-    /** Ports for a caller that raises no alarms itself, and runs one broker on a machine. */
-    public BrokerPorts(
-            Clock clock,
-            RandomGenerator random,
-            Loop controllerLoop,
-            List<? extends Loop> networkLoops,
-            List<? extends Loop> partitionLoops,
-            Background background,
-            Background jobThreads,
-            Background quorumThread,
-            Function<Consensus.Setup, Consensus> engines,
-            Transport transport,
-            SecurityPort security,
-            SqlEngine sql,
-            @Nullable MetadataStore givenStore,
-            List<Disk> disks,
-            Supplier<String> hostName,
-            String bootId,
-            int jmxPort,
-            long heapBytes,
-            Consumer<String> exit,
-            LogLevels logLevels) {
-        this(
-                clock,
-                random,
-                controllerLoop,
-                networkLoops,
-                partitionLoops,
-                background,
-                jobThreads,
-                quorumThread,
-                engines,
-                transport,
-                security,
-                sql,
-                givenStore,
-                disks,
-                hostName,
-                bootId,
-                jmxPort,
-                heapBytes,
-                exit,
-                logLevels,
-                List.of(bootId),
-                new Alarms());
-    }
-
     /** The store that the broker uses, once {@link Startup} has chosen it. */
     MetadataStore store() {
         return Objects.requireNonNull(givenStore);

@@ -1,11 +1,20 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
+import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.api.cluster.CreatePartitionsHandler;
+import io.moldau.broker.api.cluster.CreateTopicsHandler;
+import io.moldau.broker.api.cluster.DeleteTopicsHandler;
+import io.moldau.broker.api.cluster.DescribeElectionHandler;
+import io.moldau.broker.api.cluster.ElectLeadersHandler;
+import io.moldau.broker.api.cluster.ListPartitionReassignmentsHandler;
+import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.control.AllocateProducerIdsHandler;
 import io.moldau.broker.api.control.AlterPartitionHandler;
 import io.moldau.broker.api.control.ControlledShutdownHandler;
+import io.moldau.broker.api.control.ControllerForwarding;
 import io.moldau.broker.api.control.DescribeLogEndsHandler;
-import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.control.LeaderAndIsrHandler;
 import io.moldau.broker.api.control.StopReplicaHandler;
 import io.moldau.broker.api.control.UpdateMetadataHandler;
@@ -14,10 +23,15 @@ import io.moldau.broker.control.ControllerChannel;
 import io.moldau.broker.control.ControllerRequests;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.control.IsrRequests;
+import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.control.ProducerIdRequests;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.MissedDeletions;
 import io.moldau.broker.metadata.ProducerIds;
+import io.moldau.broker.metrics.ClusterMetrics;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.config.BrokerConfig;
@@ -25,9 +39,9 @@ import io.moldau.config.ControlConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
 import io.moldau.controller.policy.LeaderPolicy;
-import io.moldau.controller.publish.ChannelMetrics;
 import io.moldau.controller.publish.NetworkChannel;
 import io.moldau.controller.publish.Publisher;
+import io.moldau.controller.store.StoreMetrics;
 import io.moldau.protocol.message.AllocateProducerIdsRequest;
 import io.moldau.protocol.message.AlterPartitionRequest;
 import io.moldau.protocol.message.ApiMessage;
@@ -44,7 +58,7 @@ import java.util.function.Consumer;
  * The part of a broker's graph that makes it a member of a cluster: the controller that it may become, the controller's
  * requests to brokers, and this broker's requests to the controller. On the controller loop.
  */
-final class ControlPlane {
+final class ControlPlane implements Part {
 
     /** The longest time to open a connection between brokers; a refused connection fails much sooner. */
     private static final int DIAL_TIMEOUT_MS = 5_000;
@@ -54,10 +68,8 @@ final class ControlPlane {
     /** How long a stopping broker waits for a controller: the cluster may not have one any more. */
     private static final long STOP_TIMEOUT_MS = 3_000;
 
-    private final int id;
-    private final BrokerConfig config;
-    private final BrokerPorts ports;
-    private final MetadataCache metadata;
+    private final BrokerContext broker;
+    private final StoreMetrics storeMetrics;
     private final Replicas replicas;
     private final ControllerRequests controllerRequests;
     private final NetworkChannel otherBrokers;
@@ -65,34 +77,31 @@ final class ControlPlane {
     private final ControllerChannel controllerChannel;
     private final IsrChanges isrChanges;
     private final Forwarder forwarder;
+    private final AutoCreation creation;
     private final AlterPartitionHandler alterPartition;
     private final AllocateProducerIdsHandler allocateProducerIds;
     private final ControlledShutdownHandler controlledShutdown;
 
-    ControlPlane(
-            int id,
-            String clusterId,
-            BrokerConfig config,
-            BrokerPorts ports,
-            Dialer dialer,
-            MetadataCache metadata,
-            Replicas replicas) {
-        this.id = id;
-        this.config = config;
-        this.ports = ports;
-        this.metadata = metadata;
+    ControlPlane(BrokerContext broker, Replicas replicas, StoreMetrics storeMetrics) {
+        int id = broker.id();
+        BrokerConfig config = broker.config();
+        BrokerPorts ports = broker.ports();
+        MetadataCache metadata = broker.metadata();
+        Dialer dialer = broker.dialer();
+        String listener = broker.listener();
+        this.broker = broker;
+        this.storeMetrics = storeMetrics;
         this.replicas = replicas;
         this.controllerRequests = new ControllerRequests(id, ports.controllerLoop(), ports.store(), metadata, replicas);
-        this.otherBrokers = new NetworkChannel(dialer, listener());
+        this.otherBrokers = new NetworkChannel(dialer, listener);
         this.controller = new Controller(new ControllerContext(
                 ports.store(),
                 ports.controllerLoop(),
                 ports.clock(),
                 ports.random(),
-                new Publisher(
-                        new LocalChannel(id, controllerRequests, otherBrokers, otherBrokers.metrics()), listener()),
+                new Publisher(new LocalChannel(id, controllerRequests, otherBrokers, otherBrokers.metrics()), listener),
                 id,
-                clusterId,
+                broker.clusterId(),
                 policy(config.control()),
                 Map.of(
                         InternalTopics.OFFSETS, config.topicCreation().offsets().maxReplicationFactor(),
@@ -102,17 +111,23 @@ final class ControlPlane {
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);
-        this.controllerChannel = new ControllerChannel(id, listener(), dialer, this::answer, controller::suspect);
+        this.controllerChannel = new ControllerChannel(id, listener, dialer, this::answer, controller::suspect);
         this.isrChanges = new IsrRequests(id, metadata::brokerEpoch, controllerChannel, ports.controllerLoop());
-        this.forwarder = new Forwarder(id, listener(), dialer, metadata);
+        this.forwarder = new Forwarder(id, listener, dialer, metadata);
+        TopicWriter writer =
+                config.authorizer().enabled() ? new TopicWriter(ports.store(), broker.loop(), ports.random()) : null;
+        this.creation = new AutoCreation(config.topicCreation(), controller, forwarder, broker::image, writer);
+        MissedDeletions.removeFrom(metadata, ports.store(), broker.loop());
+        MembershipAlarms.Sources known = new MembershipAlarms.Sources(
+                storeMetrics::isConnected,
+                () -> metadata.brokerEpoch() >= 0,
+                () -> metadata.image().controllerId(),
+                broker.stopping()::get);
+        MembershipAlarms.start(ports.store(), broker.loop(), ports.alarms(), known, config.sessionTimeoutMs());
     }
 
     private static LeaderPolicy policy(ControlConfig control) {
         return new LeaderPolicy(control.unclean(), control.balanceIntervalMs(), control.imbalancePercent());
-    }
-
-    private String listener() {
-        return config.network().interBrokerListener();
     }
 
     /** Opens connections to other brokers. */
@@ -137,17 +152,13 @@ final class ControlPlane {
         return controller;
     }
 
-    /** The metrics of the controller's requests to other brokers. */
-    ChannelMetrics channelMetrics() {
-        return otherBrokers.metrics();
-    }
-
     ControllerChannel controllerChannel() {
         return controllerChannel;
     }
 
-    Forwarder forwarder() {
-        return forwarder;
+    /** All handlers share it, so that its bound on topics being created holds for the whole broker. */
+    AutoCreation creation() {
+        return creation;
     }
 
     /** Changes the ISR on behalf of leaders. */
@@ -157,23 +168,39 @@ final class ControlPlane {
 
     /** Allocates this broker's producer ids. */
     ProducerIds.Allocator producerIdBlocks() {
-        return new ProducerIdRequests(id, metadata::brokerEpoch, controllerChannel);
+        return new ProducerIdRequests(broker.id(), broker.metadata()::brokerEpoch, controllerChannel);
     }
 
-    /** The handlers of the inter-broker APIs. */
-    List<ApiHandler<?>> handlers() {
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        MetadataCache metadata = broker.metadata();
         return List.of(
-                interBrokerOnly(new LeaderAndIsrHandler(controllerRequests)),
-                interBrokerOnly(new UpdateMetadataHandler(controllerRequests)),
-                interBrokerOnly(new StopReplicaHandler(controllerRequests)),
-                interBrokerOnly(new DescribeLogEndsHandler(controllerRequests)),
-                interBrokerOnly(alterPartition),
-                interBrokerOnly(allocateProducerIds),
-                interBrokerOnly(controlledShutdown));
+                broker.interBrokerOnly(new LeaderAndIsrHandler(controllerRequests)),
+                broker.interBrokerOnly(new UpdateMetadataHandler(controllerRequests)),
+                broker.interBrokerOnly(new StopReplicaHandler(controllerRequests)),
+                broker.interBrokerOnly(new DescribeLogEndsHandler(controllerRequests)),
+                broker.interBrokerOnly(alterPartition),
+                broker.interBrokerOnly(allocateProducerIds),
+                broker.interBrokerOnly(controlledShutdown),
+                forwarding(new CreateTopicsHandler(controller, broker.configs().broker(), metadata)),
+                forwarding(new DeleteTopicsHandler(
+                        controller, broker.loop(), metadata, broker.config().topicCreation())),
+                forwarding(new CreatePartitionsHandler(controller, metadata)),
+                forwarding(new ElectLeadersHandler(controller, metadata)),
+                forwarding(new DescribeElectionHandler(controller)),
+                forwarding(new AlterPartitionReassignmentsHandler(controller)),
+                forwarding(new ListPartitionReassignmentsHandler(controller)));
     }
 
-    private <Q extends ApiMessage> ApiHandler<Q> interBrokerOnly(ApiHandler<Q> handler) {
-        return new InterBrokerOnly<>(handler, config.network());
+    /** For a request that only the controller can answer, and that clients may send to any broker. */
+    private ApiHandler<?> forwarding(ApiHandler<?> handler) {
+        return new ControllerForwarding<>(handler, forwarder);
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        table.onTick(new ClusterMetrics(controller.metrics(), otherBrokers.metrics(), table)::update);
+        ServerMetrics.ofStore(storeMetrics, table);
     }
 
     /** Answers this broker's requests to a controller in the same process. */
@@ -191,12 +218,13 @@ final class ControlPlane {
 
     /** Moves leadership from this broker to other replicas, as far as possible; {@code done} runs once. */
     void handOverLeadership(Runnable done) {
-        ControlConfig control = config.control();
+        ControlConfig control = broker.config().control();
+        MetadataCache metadata = broker.metadata();
         if (control.controlledShutdown() && metadata.brokerEpoch() >= 0) {
             ControlledShutdown.Retries retries = new ControlledShutdown.Retries(
                     control.shutdownAttempts(), control.shutdownBackoffMs(), STOP_TIMEOUT_MS);
             new ControlledShutdown(
-                            id, metadata::brokerEpoch, controllerChannel, replicas, ports.controllerLoop(), retries)
+                            broker.id(), metadata::brokerEpoch, controllerChannel, replicas, broker.loop(), retries)
                     .begin(done);
         } else {
             done.run();

@@ -1,13 +1,20 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.records.DescribeLogDirsHandler;
 import io.moldau.broker.control.TopicFactReads;
-import io.moldau.broker.jobs.Jobs;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.DiskGrowth;
+import io.moldau.broker.inspect.snapshot.ReplicaRelations;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.LogServices;
+import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.StoreReport;
 import io.moldau.broker.metadata.TopicConfigs;
+import io.moldau.broker.metrics.LogMetrics;
+import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.controller.membership.ConfigFeed;
@@ -15,20 +22,24 @@ import io.moldau.controller.membership.LogDirNotifier;
 import io.moldau.controller.store.VerifiedStore;
 import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.Loop;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The part of a broker's graph that owns the log directories and their replicas. On the controller loop. */
-final class LogGraph {
+final class LogGraph implements Part {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogGraph.class);
 
     /** How many idempotent producers one partition remembers; it forgets the least recently active one first. */
     private static final int MAX_PRODUCERS_PER_PARTITION = 100_000;
 
+    private final BrokerContext broker;
     private final BrokerPorts ports;
+    private final Partitions partitions;
+    private final DiskGrowth growth;
     private final TopicConfigs topics;
     private final Distribution flushes = new Distribution();
     private final LogStore store;
@@ -36,21 +47,17 @@ final class LogGraph {
     private final Witness witness;
     private final Replicas replicas;
 
-    LogGraph(
-            int brokerId,
-            String clusterId,
-            Configs configs,
-            ConfigFeed feed,
-            BrokerPorts ports,
-            VerifiedStore verified,
-            Jobs jobs,
-            Partitions partitions) {
-        this.ports = ports;
+    LogGraph(BrokerContext broker, ConfigFeed feed, VerifiedStore verified, Partitions partitions) {
+        Configs configs = broker.configs();
+        this.broker = broker;
+        this.ports = broker.ports();
+        this.partitions = partitions;
+        this.growth = new DiskGrowth(ports.disks(), ports.clock());
         this.topics = configs.topics();
         Loop loop = ports.controllerLoop();
         LogServices services = new LogServices(
                 ports.background(),
-                jobs,
+                broker.jobs(),
                 ports.random(),
                 MAX_PRODUCERS_PER_PARTITION,
                 () -> configs.broker().get().storage().producerIdExpirationMs(),
@@ -64,10 +71,11 @@ final class LogGraph {
                 loop,
                 partition -> partitions.shardOf(partition).loop(),
                 this::onLogDirFailure);
-        this.notifier = new LogDirNotifier(ports.store(), loop, brokerId);
+        this.notifier = new LogDirNotifier(ports.store(), loop, broker.id());
         TopicFactReads facts = new TopicFactReads(verified, loop);
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
-        this.witness = new Witness(brokerId, clusterId, ports, verified, configs.stored(), unconfirmed, store);
+        this.witness =
+                new Witness(broker.id(), broker.clusterId(), ports, verified, configs.stored(), unconfirmed, store);
         this.replicas = new Replicas(
                 store,
                 partitions,
@@ -91,9 +99,23 @@ final class LogGraph {
         return replicas;
     }
 
-    /** The durations of flushes, in microseconds. */
-    Distribution flushes() {
-        return flushes;
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return List.of(new DescribeLogDirsHandler(store, broker.loop(), partitions));
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        new LogMetrics(store, table)
+                .register(flushes, ports.disks().stream().map(Disk::name).toList());
+        table.onTick(growth::sample);
+    }
+
+    @Override
+    public List<Source<?>> relations() {
+        return new ReplicaRelations(
+                        broker.id(), partitions, store, broker.history(), growth, broker.loop(), ports.heapBytes())
+                .sources();
     }
 
     /**

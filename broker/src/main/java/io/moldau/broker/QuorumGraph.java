@@ -13,6 +13,8 @@ import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.network.authentication.Listeners;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * listener. So a provisional server binds that listener first, with the static configuration and for the quorum alone.
  * It hands the port to the broker's server, and keeps the connections that it has.
  */
-final class QuorumGraph {
+final class QuorumGraph implements Part {
 
     private static final int DIAL_TIMEOUT_MS = 2_000;
     private static final int REQUEST_TIMEOUT_MS = 10_000;
@@ -150,10 +152,6 @@ final class QuorumGraph {
         return new QuorumOnly(new RequestDispatcher(handlers, () -> FinalizedFeatures.UNKNOWN, ports.heapBytes()));
     }
 
-    Quorum quorum() {
-        return quorum;
-    }
-
     /** The quorum's store; with ZooKeeper as well, whichever of the two has the state of the cluster. */
     MetadataStore store() {
         return store;
@@ -194,9 +192,14 @@ final class QuorumGraph {
                 ports.controllerLoop(), quorum.admin(), store instanceof MigratingStore both ? both.migrator() : null);
     }
 
-    /** For the broker's server. */
-    ApiHandler<?> handler() {
-        return handler;
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return List.of(handler);
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        ServerMetrics.ofQuorum(quorum::view, table);
     }
 
     /**

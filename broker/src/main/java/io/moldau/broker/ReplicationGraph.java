@@ -1,69 +1,114 @@
 package io.moldau.broker;
 
-import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.partition.IsrChanges;
+import io.moldau.broker.metrics.FollowerMetrics;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.ReplicaMetrics;
+import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.partition.ReassignmentJobs;
 import io.moldau.broker.partition.ReplicaFetchers;
 import io.moldau.broker.partition.Replication;
+import io.moldau.broker.partition.RoleObserver;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.broker.replication.FetcherMetrics;
 import io.moldau.broker.replication.FetcherPorts;
 import io.moldau.broker.replication.LeaderFetchers;
-import io.moldau.broker.replication.SuspectReports;
-import io.moldau.config.BrokerConfig;
-import io.moldau.config.HostPort;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.ClientSecurity;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a broker's graph that replicates records between brokers. Immutable; used on all partition loops. */
-record ReplicationGraph(
-        int brokerId,
-        BrokerConfig config,
-        BrokerPorts ports,
-        ClientSecurity security,
-        MetadataCache metadata,
-        ReplicationQuotas quotas,
-        IsrChanges isrChanges,
-        SuspectReports suspects,
-        FetcherMetrics metrics) {
+/**
+ * The part of a broker's graph that has its partitions, and replicates their records between brokers. Complete before
+ * the first partition has a role; used on all partition loops from then on.
+ */
+final class ReplicationGraph implements Part {
 
-    /** The replication that partitions use. */
-    Replication replication() {
-        return new Replication(
-                isrChanges,
+    private final BrokerContext broker;
+    private final ClientSecurity security;
+    private final ReplicationQuotas quotas;
+    private final FetcherMetrics metrics = new FetcherMetrics();
+    private final Map<Loop, RoleObserver> observers = new HashMap<>();
+    private final Partitions partitions;
+
+    /** The one cycle of the graph: the controller gives the partitions their roles, and they report to it. */
+    private @Nullable ControlPlane control;
+
+    ReplicationGraph(BrokerContext broker, ClientSecurity security) {
+        this.broker = broker;
+        this.security = security;
+        this.quotas =
+                ReplicationQuotas.of(broker.ports().clock(), broker.config().throttle());
+        Replication replication = new Replication(
+                (id, topicId, proposal, answered) -> control().isrChanges().propose(id, topicId, proposal, answered),
                 this::fetchers,
-                broker -> metadata.image().isLive(broker),
+                id -> broker.image().isLive(id),
                 this::rack,
                 quotas.leaders(),
-                config.replication().maxLagMs());
+                broker.config().replication().maxLagMs());
+        this.partitions = new Partitions(
+                broker.id(),
+                broker.ports().partitionLoops(),
+                broker.ports().clock(),
+                replication,
+                loop -> partition ->
+                        observers.getOrDefault(loop, RoleObserver.NONE).onRole(partition),
+                partition -> broker.image().mayHave(partition));
+        observe(loop -> new ReassignmentJobs(broker.jobs(), loop, broker::image));
+    }
+
+    /** Sends there the proposals of leaders, and the reports of followers that cannot reach their leader. */
+    void reportTo(ControlPlane control) {
+        this.control = control;
+    }
+
+    /** Adds an observer for the partitions of each loop, after those that are there. */
+    void observe(Function<Loop, RoleObserver> observer) {
+        broker.ports().partitionLoops().forEach(loop -> observers.merge(loop, observer.apply(loop), RoleObserver::and));
+    }
+
+    Partitions partitions() {
+        return partitions;
+    }
+
+    ReplicationQuotas quotas() {
+        return quotas;
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        table.onTick(new ReplicaMetrics(partitions.metrics(), table)::update);
+        table.onTick(new FollowerMetrics(metrics, broker::address, table)::update);
+    }
+
+    private ControlPlane control() {
+        return Objects.requireNonNull(control);
     }
 
     private ReplicaFetchers fetchers(Loop loop) {
+        BrokerPorts ports = broker.ports();
         FetcherPorts fetching = new FetcherPorts(
-                brokerId,
-                metadata::brokerEpoch,
-                config.replication(),
-                this::address,
+                broker.id(),
+                broker.metadata()::brokerEpoch,
+                broker.config().replication(),
+                broker::address,
                 ports.transport(),
                 security,
                 ports.clock(),
                 ports.random(),
                 quotas.followers(),
-                suspects,
+                // A controller in this process may detect the failure before the leader's session expires.
+                leader -> control().controller().suspect(leader),
                 metrics);
         return new LeaderFetchers(fetching, loop, ports.partitionLoops().indexOf(loop));
     }
 
-    /** The inter-broker address of a broker, or null while it is not registered. Any thread. */
-    @Nullable
-    HostPort address(int broker) {
-        return metadata.image().address(broker, config.network().interBrokerListener());
-    }
-
-    private @Nullable String rack(int broker) {
-        BrokerRegistration registration = config.replication().sendsConsumersToRacks()
-                ? metadata.image().brokers().get(broker)
+    private @Nullable String rack(int id) {
+        BrokerRegistration registration = broker.config().replication().sendsConsumersToRacks()
+                ? broker.image().brokers().get(id)
                 : null;
         return registration == null ? null : registration.rack();
     }

@@ -1,6 +1,12 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
+import io.moldau.broker.api.security.CreateAclsHandler;
+import io.moldau.broker.api.security.DeleteAclsHandler;
+import io.moldau.broker.api.security.DescribeAclsHandler;
+import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
+import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.api.security.TokenGuard;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.security.acl.AclFeed;
@@ -11,6 +17,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.TokenConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.Feed;
+import io.moldau.controller.users.ScramUsers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param acls null without an authorizer
  */
-record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> tokenHandlers) {
+record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) implements Part {
 
     /** Loads certificates, credentials and ACLs, and keeps them current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
@@ -38,6 +45,15 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
             writer.scheduleDeletions();
         }
         StoredCredentials credentials = new StoredCredentials(configs.stored(), tokens, ports.clock());
+        ScramUsers users = new ScramUsers(ports.store(), ports.controllerLoop(), configs.stored());
+        List<ApiHandler<?>> handlers = new ArrayList<>(List.of(
+                new DescribeAclsHandler(acls),
+                new CreateAclsHandler(acls, ports.controllerLoop()),
+                new DeleteAclsHandler(acls, ports.controllerLoop()),
+                new DescribeUserScramCredentialsHandler(users),
+                new AlterUserScramCredentialsHandler(users)));
+        handlers.addAll(TokenGuard.handlers(tokenConfig, tokens, writer));
+        handlers.addAll(RefusedApi.all());
         return StartupSteps.inBackground(
                         ports.background(),
                         ports.controllerLoop(),
@@ -46,7 +62,7 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
                     Runnable reload =
                             listeners.keepCurrent(configs.broker(), ports.background(), ports.controllerLoop());
                     configs.broker().listen(changed -> reload.run());
-                    return new SecurityGraph(listeners, acls, TokenGuard.handlers(tokenConfig, tokens, writer));
+                    return new SecurityGraph(listeners, acls, handlers);
                 });
     }
 

@@ -148,17 +148,14 @@ final class Startup {
                 .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenApply(security -> {
-                            Broker broker = new Broker(
+                            BrokerContext context = BrokerContext.of(
                                     brokerId,
                                     clusterId,
                                     configs,
-                                    security,
-                                    feed,
                                     ports,
-                                    store,
-                                    storeMetrics,
-                                    membership,
-                                    quorum);
+                                    security.listeners().interBroker());
+                            Broker broker =
+                                    new Broker(context, security, feed, store, storeMetrics, membership, quorum);
                             created.accept(broker);
                             return broker;
                         }));

@@ -4,53 +4,52 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.stray.AlterStrayHandler;
 import io.moldau.broker.api.stray.DescribeStraysHandler;
 import io.moldau.broker.api.stray.OverridePartitionHandler;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.StrayRelations;
+import io.moldau.broker.log.store.StrayFiles;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.broker.maintenance.stray.StrayChanges;
 import io.moldau.broker.maintenance.stray.StrayContext;
 import io.moldau.broker.maintenance.stray.Strays;
-import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.controller.active.Controller;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** The part of a broker's graph that finds strays, and lets operators adopt or discard them. */
-final class StrayGraph {
+record StrayGraph(BrokerContext broker, LogGraph logs, Controller controller, List<ApiHandler<?>> handlers)
+        implements Part {
 
-    private final Strays strays;
-    private final StrayChanges changes;
-
-    StrayGraph(
-            int brokerId,
-            BrokerPorts ports,
-            LogGraph logs,
-            Partitions partitions,
-            MetadataCache metadata,
-            TopicConfigs topics,
-            BooleanSupplier stopping) {
+    static StrayGraph of(BrokerContext broker, LogGraph logs, Partitions partitions, Controller controller) {
+        BrokerPorts ports = broker.ports();
         StrayContext context = new StrayContext(
-                brokerId,
+                broker.id(),
                 logs.store(),
                 logs.replicas(),
                 partitions,
-                metadata::image,
-                topics::of,
+                broker::image,
+                broker.configs().topics()::of,
                 ports.background(),
-                ports.controllerLoop(),
+                broker.loop(),
                 ports.clock(),
                 ports.random());
-        this.strays = new Strays(context);
-        StrayAlarm alarm = new StrayAlarm(strays, ports.alarms(), stopping);
-        this.changes = new StrayChanges(context, strays, alarm);
+        Strays strays = new Strays(context);
+        StrayAlarm alarm = new StrayAlarm(strays, ports.alarms(), broker.stopping()::get);
         // A broker receives metadata only when its logs are open.
-        metadata.listen(image -> alarm.start());
+        broker.metadata().listen(image -> alarm.start());
+        List<ApiHandler<?>> handlers = List.of(
+                new DescribeStraysHandler(strays),
+                new AlterStrayHandler(new StrayChanges(context, strays, alarm)),
+                new OverridePartitionHandler(controller));
+        return new StrayGraph(broker, logs, controller, handlers);
     }
 
-    List<ApiHandler<?>> handlers(Controller controller) {
-        return List.of(
-                new DescribeStraysHandler(strays),
-                new AlterStrayHandler(changes),
-                new OverridePartitionHandler(controller));
+    @Override
+    public List<Source<?>> relations() {
+        StrayFiles files = new StrayFiles(
+                logs.store(),
+                broker.ports().background(),
+                broker.loop(),
+                broker.ports().clock());
+        return StrayRelations.sources(broker.id(), files::find, controller::image);
     }
 }

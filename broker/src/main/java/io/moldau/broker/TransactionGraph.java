@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.txn.AddOffsetsToTxnHandler;
 import io.moldau.broker.api.txn.AddPartitionsToTxnHandler;
@@ -18,68 +17,65 @@ import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorLookup;
 import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
-import io.moldau.broker.metadata.CurrentBrokerConfig;
-import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
 import io.moldau.broker.metadata.ProducerIds;
+import io.moldau.broker.metrics.CoordinatorMetrics;
+import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.config.BrokerConfig;
-import io.moldau.protocol.transport.client.Dialer;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The part of a broker's graph that serves transactions: the transaction coordinators, and their requests to other
  * brokers.
  */
-final class TransactionGraph {
+final class TransactionGraph implements Part {
 
-    private final BrokerPorts ports;
-    private final MetadataCache metadata;
-    private final ProducerIds producerIds;
+    private final BrokerContext broker;
     private final TransactionCoordinatorLookup lookup;
     private final TransactionVerifier verifier;
     private final TransactionMarkerSender markers;
     private final Coordinators<TransactionCoordinator> coordinators;
+    private final List<ApiHandler<?>> handlers;
 
-    /** @param producerIdBlocks allocates this broker's producer ids */
-    TransactionGraph(
-            BrokerConfig config,
-            BrokerPorts ports,
-            Dialer dialer,
-            MetadataCache metadata,
-            ProducerIds.Allocator producerIdBlocks) {
-        this.ports = ports;
-        this.metadata = metadata;
-        this.producerIds = new ProducerIds(ports.controllerLoop(), producerIdBlocks);
-        this.lookup = new TransactionCoordinatorLookup(ports.store(), metadata::image);
-        metadata.listen(lookup::onImage);
-        metadata.listen(new MinIsrIncrease(
-                ports.store(), config.topicCreation().transactions().minIsr())::onImage);
-        String listener = config.network().interBrokerListener();
+    TransactionGraph(BrokerContext broker, Partitions partitions, ControlPlane control) {
+        BrokerConfig config = broker.config();
+        BrokerPorts ports = broker.ports();
+        this.broker = broker;
+        this.lookup = new TransactionCoordinatorLookup(ports.store(), broker::image);
+        broker.metadata().listen(lookup::onImage);
+        broker.metadata()
+                .listen(new MinIsrIncrease(
+                        ports.store(), config.topicCreation().transactions().minIsr())::onImage);
+        allowVersion(config);
+        broker.configs().broker().listen(this::allowVersion);
         this.verifier = new TransactionVerifier(
                 lookup::coordinatorOf,
-                listener,
-                dialer,
+                broker.listener(),
+                broker.dialer(),
                 ports.random(),
                 config.settings().getBoolean("transaction.partition.verification.enable"));
-        this.markers = new TransactionMarkerSender(metadata::image, listener, dialer, ports.random());
+        this.markers = new TransactionMarkerSender(broker::image, broker.listener(), broker.dialer(), ports.random());
+        ProducerIds producerIds = new ProducerIds(broker.loop(), control.producerIdBlocks());
         this.coordinators = new Coordinators<>(
                 new TransactionCoordinatorKind(config.transactions(), ports.clock(), producerIds::take, markers),
                 config.transactions().log(),
                 ports.partitionLoops(),
                 ports.clock());
+        TransactionCalls calls = new TransactionCalls(lookup, partitions, coordinators);
+        this.handlers = List.of(
+                new InitProducerIdHandler(producerIds, calls),
+                new AddPartitionsToTxnHandler(calls, broker::image),
+                new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(broker::image), control.creation()),
+                new EndTxnHandler(calls, lookup::features),
+                new DescribeTransactionsHandler(calls),
+                new ListTransactionsHandler(coordinators, ports.clock()));
     }
 
-    /** Applies the transaction version that the operator allows, now and after each change. At startup. */
-    void follow(CurrentBrokerConfig config) {
-        Consumer<BrokerConfig> allow =
-                now -> lookup.allow(now.settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY));
-        allow.accept(config.get());
-        config.listen(allow);
-    }
-
-    Coordinators<TransactionCoordinator> coordinators() {
-        return coordinators;
+    /** Applies the transaction version that the operator allows. */
+    private void allowVersion(BrokerConfig config) {
+        lookup.allow(config.settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY));
     }
 
     /** Knows which broker coordinates a transactional id. */
@@ -92,20 +88,27 @@ final class TransactionGraph {
         return verifier;
     }
 
-    /** Sends the outcomes of transactions to the leaders of their partitions. */
-    TransactionMarkerSender markers() {
-        return markers;
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return handlers;
     }
 
-    /** The handlers of the requests that producers and administrators send. */
-    List<ApiHandler<?>> handlers(Partitions partitions, AutoCreation creation) {
-        TransactionCalls calls = new TransactionCalls(lookup, partitions, coordinators);
-        return List.of(
-                new InitProducerIdHandler(producerIds, calls),
-                new AddPartitionsToTxnHandler(calls, metadata::image),
-                new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(metadata::image), creation),
-                new EndTxnHandler(calls, lookup::features),
-                new DescribeTransactionsHandler(calls),
-                new ListTransactionsHandler(coordinators, ports.clock()));
+    @Override
+    public void addMetrics(MetricTable table) {
+        new CoordinatorMetrics(table)
+                .ofTransactions(
+                        markers, verifier, broker.config().transactions().maxTimeoutMs());
+    }
+
+    @Override
+    public List<Source<?>> relations() {
+        return new CoordinatorRelations(
+                        broker.id(), broker.loop(), broker.ports().heapBytes())
+                .ofTransactions(coordinators);
+    }
+
+    @Override
+    public List<Coordinators<?>> coordinators() {
+        return List.of(coordinators);
     }
 }

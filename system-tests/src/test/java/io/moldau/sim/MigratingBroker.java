@@ -22,6 +22,7 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
@@ -95,7 +96,7 @@ final class MigratingBroker {
         membership.start(clusterId -> {
             membership.watch(new ConfigFeed(store, controller::onConfig), () -> {});
             membership.join(
-                    new BrokerRegistrar(store, loop, id, node, SESSION_MS),
+                    new BrokerRegistrar(store, loop, id, node, SESSION_MS, new Alarms()),
                     controller,
                     registered -> cluster.onRegistered(id, registered.value().epoch()));
             store.commit(List.of(StoreOp.create(COUNTER, StoreOp.NO_DATA)), created -> count());

@@ -248,6 +248,7 @@ public final class SimNode {
                 : world.zooKeeper()
                         .connect(host(), controllerLoop, config.zooKeeper().sessionTimeoutMs());
         store = connected;
+        String bootId = world.bootId(host(), boots);
         BrokerPorts ports = new BrokerPorts(
                 clock,
                 started.newChance(),
@@ -264,11 +265,13 @@ public final class SimNode {
                 connected,
                 List.copyOf(listed),
                 this::host,
-                world.bootId(host(), boots),
+                bootId,
                 -1,
                 HEAP_BYTES,
                 reason -> exit(started, reason),
-                NO_LOGGERS);
+                NO_LOGGERS,
+                List.of(bootId),
+                new Alarms());
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

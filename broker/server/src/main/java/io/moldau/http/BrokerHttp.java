@@ -229,7 +229,7 @@ public final class BrokerHttp implements AutoCloseable {
             JvmMetrics.write(out);
             Broker current = broker;
             if (current != null) {
-                RegistryMetrics.write(current.monitoring().metrics().registry(), out);
+                RegistryMetrics.write(current.monitoring().metrics(), out);
                 RuleMetrics.write(current.relations().rules().report(), out);
                 GroupLagReader reader = lags;
                 StateMetrics.write(

@@ -4,21 +4,22 @@ import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metered;
 import com.codahale.metrics.Metric;
-import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
+import io.moldau.broker.metrics.MetricName;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.http.MetricsWriter.Family;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.management.ObjectName;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a registry whose names are those of Kafka's MBeans, with the names that the usual rules of the JMX exporter
+ * Writes a broker's metrics with the names that the usual rules of the JMX exporter
  * (kafka-2_0_0.yml) give them, so that existing dashboards find them: {@code
  * kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=t} is {@code
  * kafka_server_brokertopicmetrics_bytesin_total{topic="t"}}.
@@ -38,56 +39,29 @@ final class RegistryMetrics {
     }
 
     /** Writes every metric that is a number. */
-    static void write(MetricRegistry registry, MetricsWriter out) {
-        // In this order the metrics of one family follow each other: their names differ in the tags at the end.
-        List<Map.Entry<String, Metric>> sorted =
-                new ArrayList<>(registry.getMetrics().entrySet());
-        sorted.sort(Map.Entry.comparingByKey());
+    static void write(MetricTable table, MetricsWriter out) {
         RegistryMetrics metrics = new RegistryMetrics(out);
-        int start = 0;
-        while (start < sorted.size()) {
-            String bean = sorted.get(start).getKey();
-            String family = bean.substring(0, endOfName(bean));
-            int end = start + 1;
-            while (end < sorted.size() && isIn(family, sorted.get(end).getKey())) {
-                end++;
-            }
-            metrics.family(family, sorted.subList(start, end));
-            start = end;
-        }
+        table.all().stream()
+                .collect(Collectors.groupingBy(each -> each.name().family(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(metrics::family);
     }
 
-    /** Where the tags after {@code name=} begin; for a bean without a name, those after {@code type=}. */
-    private static int endOfName(String bean) {
-        int name = bean.indexOf(",name=");
-        int comma = bean.indexOf(',', name < 0 ? 0 : name + 1);
-        return comma < 0 ? bean.length() : comma;
-    }
-
-    private static boolean isIn(String family, String bean) {
-        return bean.startsWith(family) && (bean.length() == family.length() || bean.charAt(family.length()) == ',');
-    }
-
-    private void family(String bean, List<Map.Entry<String, Metric>> members) {
-        int type = bean.indexOf(":type=");
-        int name = bean.indexOf(",name=");
-        if (type < 0) {
-            return;
-        }
-        String prefix = bean.substring(0, type) + "_" + bean.substring(type + 6, name < 0 ? bean.length() : name);
-        String last = name < 0 ? "" : bean.substring(name + 6);
-        int tags = bean.length();
-        help = "MBean " + bean;
-        Metric first = members.get(0).getValue();
+    private void family(List<Named> members) {
+        MetricName name = members.get(0).name();
+        String prefix = name.domain() + "_" + name.type();
+        String last = name.name();
+        help = "MBean " + name.family();
+        Metric first = members.get(0).metric();
         if (valueOf(first) instanceof Map) {
-            attributes(prefix, tags, members);
+            attributes(prefix, members);
         } else if (first instanceof Sampling) {
-            summary(metricName(prefix, last), tags, members);
+            summary(metricName(prefix, last), members);
         } else if (first instanceof Gauge) {
-            gauge(metricName(prefix, last), tags, members, RegistryMetrics::numberOf);
+            gauge(metricName(prefix, last), members, RegistryMetrics::numberOf);
             if (last.endsWith(PERCENT)) {
                 // Some dashboards expect the suffix "_percent".
-                gauge(withPercent(prefix, last), tags, members, RegistryMetrics::numberOf);
+                gauge(withPercent(prefix, last), members, RegistryMetrics::numberOf);
             }
         } else if (first instanceof Counting) {
             int perSecond = last.indexOf(PER_SECOND);
@@ -95,24 +69,23 @@ final class RegistryMetrics {
                     perSecond < 0
                             ? metricName(prefix, last) + "_count"
                             : metricName(prefix, last.substring(0, perSecond)) + "_total",
-                    tags,
                     members);
             if (last.endsWith(PERCENT)) {
-                gauge(withPercent(prefix, last), tags, members, RegistryMetrics::meanRate);
+                gauge(withPercent(prefix, last), members, RegistryMetrics::meanRate);
             }
         }
     }
 
     /** Writes one family for each attribute of the MBeans, as some dashboards expect. */
-    private void attributes(String prefix, int tags, List<Map.Entry<String, Metric>> members) {
-        Map<String, Map<String, Number>> byAttribute = new TreeMap<>();
-        for (Map.Entry<String, Metric> member : members) {
-            if (valueOf(member.getValue()) instanceof Map<?, ?> values) {
+    private void attributes(String prefix, List<Named> members) {
+        Map<String, Map<MetricName, Number>> byAttribute = new TreeMap<>();
+        for (Named member : members) {
+            if (valueOf(member.metric()) instanceof Map<?, ?> values) {
                 values.forEach((name, value) -> {
                     if (value instanceof Number number) {
                         byAttribute
                                 .computeIfAbsent(String.valueOf(name), added -> new LinkedHashMap<>())
-                                .put(member.getKey(), number);
+                                .put(member.name(), number);
                     }
                 });
             }
@@ -121,7 +94,7 @@ final class RegistryMetrics {
             String metric = metricName(prefix, name);
             out.family(metric, name.endsWith("-total") ? Family.COUNTER : Family.GAUGE, help);
             values.forEach((bean, value) -> {
-                sample(metric, bean, tags);
+                sample(metric, bean);
                 out.value(value.doubleValue());
             });
         });
@@ -143,10 +116,10 @@ final class RegistryMetrics {
         Number of(Metric metric);
     }
 
-    private void gauge(String name, int tags, List<Map.Entry<String, Metric>> members, Reading reading) {
+    private void gauge(String name, List<Named> members, Reading reading) {
         boolean begun = false;
-        for (Map.Entry<String, Metric> member : members) {
-            Number value = reading.of(member.getValue());
+        for (Named member : members) {
+            Number value = reading.of(member.metric());
             if (value == null) {
                 continue;
             }
@@ -154,7 +127,7 @@ final class RegistryMetrics {
                 out.family(name, Family.GAUGE, help);
                 begun = true;
             }
-            sample(name, member.getKey(), tags);
+            sample(name, member.name());
             if (value instanceof Double || value instanceof Float) {
                 out.value(value.doubleValue());
             } else {
@@ -163,65 +136,47 @@ final class RegistryMetrics {
         }
     }
 
-    private void counter(String name, int tags, List<Map.Entry<String, Metric>> members) {
+    private void counter(String name, List<Named> members) {
         out.family(name, Family.COUNTER, help);
-        for (Map.Entry<String, Metric> member : members) {
-            if (member.getValue() instanceof Counting counting) {
-                sample(name, member.getKey(), tags);
+        for (Named member : members) {
+            if (member.metric() instanceof Counting counting) {
+                sample(name, member.name());
                 out.value(counting.getCount());
             }
         }
     }
 
-    private void summary(String name, int tags, List<Map.Entry<String, Metric>> members) {
+    private void summary(String name, List<Named> members) {
         out.family(name, Family.SUMMARY, help);
-        for (Map.Entry<String, Metric> member : members) {
-            if (member.getValue() instanceof Sampling sampling) {
+        for (Named member : members) {
+            if (member.metric() instanceof Sampling sampling) {
                 Snapshot values = sampling.getSnapshot();
-                quantile(name, member.getKey(), tags, "0.50", values.getMedian());
-                quantile(name, member.getKey(), tags, "0.75", values.get75thPercentile());
-                quantile(name, member.getKey(), tags, "0.95", values.get95thPercentile());
-                quantile(name, member.getKey(), tags, "0.98", values.get98thPercentile());
-                quantile(name, member.getKey(), tags, "0.99", values.get99thPercentile());
-                quantile(name, member.getKey(), tags, "0.999", values.get999thPercentile());
+                quantile(name, member.name(), "0.50", values.getMedian());
+                quantile(name, member.name(), "0.75", values.get75thPercentile());
+                quantile(name, member.name(), "0.95", values.get95thPercentile());
+                quantile(name, member.name(), "0.98", values.get98thPercentile());
+                quantile(name, member.name(), "0.99", values.get99thPercentile());
+                quantile(name, member.name(), "0.999", values.get999thPercentile());
             }
-            if (member.getValue() instanceof Counting counting) {
-                sample(name + "_count", member.getKey(), tags);
+            if (member.metric() instanceof Counting counting) {
+                sample(name + "_count", member.name());
                 out.value(counting.getCount());
             }
         }
     }
 
-    private void quantile(String name, String bean, int tags, String quantile, double value) {
-        sample(name, bean, tags);
+    private void quantile(String name, MetricName bean, String quantile, double value) {
+        sample(name, bean);
         out.label("quantile", quantile);
         out.value(value);
     }
 
     /** Begins a sample with the tags of a bean as labels. */
-    private void sample(String name, String bean, int tags) {
+    private void sample(String name, MetricName bean) {
         out.sample(name);
-        int at = tags;
-        while (at < bean.length()) {
-            int equals = bean.indexOf('=', at);
-            int end = endOfValue(bean, equals + 1);
-            String value = bean.substring(equals + 1, end);
-            out.label(bean.substring(at + 1, equals), value.startsWith("\"") ? ObjectName.unquote(value) : value);
-            at = end;
+        for (int i = 0; i < bean.tags().size(); i += 2) {
+            out.label(bean.tags().get(i), bean.tags().get(i + 1));
         }
-    }
-
-    /** Quoted values may have commas, and escaped quotes. */
-    private static int endOfValue(String bean, int start) {
-        if (start == bean.length() || bean.charAt(start) != '"') {
-            int comma = bean.indexOf(',', start);
-            return comma < 0 ? bean.length() : comma;
-        }
-        int at = start + 1;
-        while (bean.charAt(at) != '"') {
-            at += bean.charAt(at) == '\\' ? 2 : 1;
-        }
-        return at + 1;
     }
 
     private static @Nullable Object valueOf(Metric metric) {

@@ -1,7 +1,6 @@
 package io.moldau.server;
 
-import com.codahale.metrics.Gauge;
-import com.codahale.metrics.MetricRegistry;
+import io.moldau.broker.metrics.MetricTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,12 +19,9 @@ final class DiskTraffic {
     private DiskTraffic() {}
 
     /** Adds the two gauges; none where the counters do not exist. */
-    static void register(MetricRegistry registry) {
+    static void register(MetricTable table) {
         if (Files.isReadable(COUNTERS)) {
-            NAMES.forEach((name, counter) -> {
-                Gauge<Long> value = () -> read(counter);
-                registry.register("kafka.server:type=KafkaServer,name=" + name, value);
-            });
+            NAMES.forEach((name, counter) -> table.server("KafkaServer").gauge(name, () -> read(counter)));
         }
     }
 

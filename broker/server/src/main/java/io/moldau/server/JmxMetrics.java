@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.MetricRegistryListener;
 import com.codahale.metrics.jmx.JmxReporter;
 import io.moldau.broker.metrics.AttributesGauge;
-import io.moldau.broker.metrics.BrokerMetrics;
+import io.moldau.broker.metrics.MetricTable;
 import io.moldau.protocol.metrics.AttributesBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.Executors;
@@ -76,7 +76,7 @@ final class JmxMetrics implements AutoCloseable {
         void on(ObjectName bean) throws JMException;
     }
 
-    private JmxMetrics(int brokerId, BrokerMetrics metrics) {
+    private JmxMetrics(int brokerId, MetricTable metrics) {
         this.registry = metrics.registry();
         this.suffix = server.isRegistered(nameOf(FIRST)) ? ",broker=" + brokerId : "";
         this.reporter = JmxReporter.forRegistry(registry)
@@ -97,17 +97,17 @@ final class JmxMetrics implements AutoCloseable {
     }
 
     /** Exposes the metrics until {@link #close}. Of brokers that start together, only one may be the first. */
-    static synchronized JmxMetrics start(int brokerId, BrokerMetrics metrics) {
+    static synchronized JmxMetrics start(int brokerId, MetricTable metrics) {
         JmxMetrics started = new JmxMetrics(brokerId, metrics);
         started.reporter.start();
         started.registry.addListener(started.gauges);
         var unused = started.ticks.scheduleAtFixedRate(
-                () -> tick(metrics), BrokerMetrics.TICK_SECONDS, BrokerMetrics.TICK_SECONDS, TimeUnit.SECONDS);
+                () -> tick(metrics), MetricTable.TICK_SECONDS, MetricTable.TICK_SECONDS, TimeUnit.SECONDS);
         return started;
     }
 
     /** An exception would end the schedule. */
-    private static void tick(BrokerMetrics metrics) {
+    private static void tick(MetricTable metrics) {
         try {
             metrics.tick();
         } catch (RuntimeException e) {

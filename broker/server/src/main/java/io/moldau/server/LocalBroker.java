@@ -91,7 +91,7 @@ final class LocalBroker implements RunningBroker {
             @Nullable EmbeddedZooKeeper zooKeeper,
             @Nullable BrokerHttp http) {
         this.broker = broker;
-        DiskTraffic.register(broker.monitoring().metrics().registry());
+        DiskTraffic.register(broker.monitoring().metrics());
         this.metrics = JmxMetrics.start(broker.id(), broker.monitoring().metrics());
         this.loops = loops;
         this.address = address;

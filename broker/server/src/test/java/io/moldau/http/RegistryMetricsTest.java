@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
-import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Meter;
 import com.codahale.metrics.UniformReservoir;
+import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
+import io.moldau.broker.metrics.MetricName;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.protocol.runtime.system.SystemClock;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,12 +21,12 @@ import org.junit.jupiter.api.Test;
 /** The names are those of kafka-2_0_0.yml, an example of the JMX exporter that most dashboards rely on. */
 class RegistryMetricsTest {
 
-    private final MetricRegistry registry = new MetricRegistry();
+    private final MetricTable table = new MetricTable(SystemClock.INSTANCE, () -> BrokerSnapshot.EMPTY);
 
     private String text() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         MetricsWriter out = new MetricsWriter(bytes);
-        RegistryMetrics.write(registry, out);
+        RegistryMetrics.write(table, out);
         out.flush();
         return bytes.toString(StandardCharsets.UTF_8);
     }
@@ -30,19 +35,27 @@ class RegistryMetricsTest {
         return text().replaceAll("# HELP .*\n", "");
     }
 
-    private void gauge(String name, Object value) {
+    private void gauge(MetricName name, Object value) {
         Gauge<Object> gauge = () -> value;
-        registry.register(name, gauge);
+        table.add(name, gauge);
+    }
+
+    private Meter meter(MetricName name) {
+        Meter meter = new Meter();
+        table.add(name, meter);
+        return meter;
+    }
+
+    private static MetricName name(String domain, String type, String name, String... tags) {
+        return new MetricName(domain, type, name, List.of(tags));
     }
 
     @Test
     void metersAreCounters() {
-        registry.meter("kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=t")
+        meter(name("kafka.server", "BrokerTopicMetrics", "BytesInPerSec", "topic", "t"))
                 .mark(7);
-        registry.meter("kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec")
-                .mark(9);
-        registry.meter("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec")
-                .mark(1);
+        meter(name("kafka.server", "BrokerTopicMetrics", "BytesInPerSec")).mark(9);
+        meter(name("kafka.server", "BrokerTopicMetrics", "BytesOutPerSec")).mark(1);
 
         assertThat(textWithoutHelp()).isEqualTo("""
                 # TYPE kafka_server_brokertopicmetrics_bytesin_total counter
@@ -55,10 +68,10 @@ class RegistryMetricsTest {
 
     @Test
     void gaugesHaveTheirTagsAsLabels() {
-        gauge("kafka.log:type=Log,name=Size,topic=a.b,partition=3", 12L);
-        gauge("kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups", 2);
-        gauge("kafka.log:type=LogManager,name=LogDirectoryOffline,logDirectory=\"/d\\\"a,b\"", true);
-        gauge("kafka.server:type=SessionExpireListener,name=SessionState", "CONNECTED");
+        gauge(name("kafka.log", "Log", "Size", "topic", "a.b", "partition", "3"), 12L);
+        gauge(name("kafka.coordinator.group", "GroupMetadataManager", "NumGroups"), 2);
+        gauge(name("kafka.log", "LogManager", "LogDirectoryOffline", "logDirectory", "/d\"a,b"), true);
+        gauge(name("kafka.server", "SessionExpireListener", "SessionState"), "CONNECTED");
 
         assertThat(textWithoutHelp()).isEqualTo("""
                 # TYPE kafka_coordinator_group_groupmetadatamanager_numgroups gauge
@@ -74,7 +87,7 @@ class RegistryMetricsTest {
     void histogramsAreSummaries() {
         Histogram times = new Histogram(new UniformReservoir());
         times.update(5);
-        registry.register("kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce", times);
+        table.add(name("kafka.network", "RequestMetrics", "TotalTimeMs", "request", "Produce"), times);
 
         assertThat(text())
                 .contains(
@@ -86,8 +99,8 @@ class RegistryMetricsTest {
 
     @Test
     void percentagesHaveTheNamesOfBothUsualSetsOfRules() {
-        registry.meter("kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent");
-        gauge("kafka.network:type=SocketServer,name=NetworkProcessorAvgIdlePercent", 0.5);
+        meter(name("kafka.server", "KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"));
+        gauge(name("kafka.network", "SocketServer", "NetworkProcessorAvgIdlePercent"), 0.5);
 
         assertThat(text())
                 .contains(
@@ -99,10 +112,12 @@ class RegistryMetricsTest {
     @Test
     void eachAttributeIsAFamilyOfItsOwn() {
         gauge(
-                "kafka.server:type=socket-server-metrics,listener=A,networkProcessor=0",
+                name("kafka.server", "socket-server-metrics", "", "listener", "A", "networkProcessor", "0"),
                 Map.of("connection-count", 2.0, "request-total", 7.0));
-        gauge("kafka.server:type=socket-server-metrics,listener=B,networkProcessor=0", Map.of("connection-count", 3.0));
-        gauge("kafka.server:type=app-info,id=1", Map.of("Version", "1"));
+        gauge(
+                name("kafka.server", "socket-server-metrics", "", "listener", "B", "networkProcessor", "0"),
+                Map.of("connection-count", 3.0));
+        gauge(name("kafka.server", "app-info", "", "id", "1"), Map.of("Version", "1"));
 
         assertThat(text()).isEqualTo("""
                 # HELP kafka_server_socket_server_metrics_connection_count MBean kafka.server:type=socket-server-metrics
@@ -116,12 +131,22 @@ class RegistryMetricsTest {
     }
 
     @Test
+    void aClientIdCannotNameAFamily() {
+        gauge(name("kafka.server", "Produce", "", "client-id", "a,name=b"), Map.of("byte-rate", 2.0));
+
+        assertThat(textWithoutHelp()).isEqualTo("""
+                # TYPE kafka_server_produce_byte_rate gauge
+                kafka_server_produce_byte_rate{client_id="a,name=b"} 2.0
+                """);
+    }
+
+    @Test
     void everyFamilyIsWrittenInOnePiece() {
         for (String name : new String[] {"Size", "SizeX", "Size-Y"}) {
             for (int partition = 0; partition < 12; partition++) {
-                gauge("kafka.log:type=Log,name=" + name + ",topic=t,partition=" + partition, partition);
+                gauge(name("kafka.log", "Log", name, "topic", "t", "partition", "" + partition), partition);
             }
-            gauge("kafka.log:type=Log,name=" + name, 1);
+            gauge(name("kafka.log", "Log", name), 1);
         }
 
         Set<String> families = new HashSet<>();

@@ -5,21 +5,21 @@ import io.moldau.protocol.runtime.Alarms;
 import java.util.List;
 
 /** The gauges of a broker's alarms. The gauge of an alarm stays after its end, and then reads 0. */
-final class AlarmMetrics {
+public final class AlarmMetrics {
 
     private final Alarms alarms;
     private final MetricGroup group;
 
     /** @param known the alarms that have a gauge before they are raised */
-    AlarmMetrics(Alarms alarms, List<String> known, MetricTable table) {
+    public AlarmMetrics(Alarms alarms, List<String> known, MetricTable table) {
         this.alarms = alarms;
-        this.group = new MetricGroup(table, "moldau", "Alarms");
+        this.group = table.group("moldau", "Alarms");
         group.gauge("Count", () -> alarms.raised().size());
         known.forEach(this::add);
     }
 
     /** Adds the gauges of new alarms. */
-    void update() {
+    public void update() {
         alarms.raised().forEach(alarm -> add(alarm.name()));
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * {@code RequestMetrics}: the times and sizes of each API are registered at startup, the meter of a version or an error
  * when it first occurs. On the metrics thread.
  */
-final class ApiMetrics {
+public final class ApiMetrics {
 
     /** Kinds of requests that have metrics of their own. */
     private static final List<String> VARIANTS =
@@ -39,9 +39,9 @@ final class ApiMetrics {
     private final Set<String> registeredMeters = new HashSet<>();
     private final Set<Kind> deprecated = new HashSet<>();
 
-    ApiMetrics(List<ListenerMetrics> listeners, MetricTable table) {
+    public ApiMetrics(List<ListenerMetrics> listeners, MetricTable table) {
         this.listeners = listeners;
-        this.group = new MetricGroup(table, "kafka.network", "RequestMetrics");
+        this.group = table.group("kafka.network", "RequestMetrics");
         names().forEach(this::measure);
     }
 
@@ -120,7 +120,7 @@ final class ApiMetrics {
     }
 
     /** Adds the meters of versions and errors that have occurred since the last call. */
-    void update() {
+    public void update() {
         listeners.forEach(listener -> listener.deprecated().counts().keySet().forEach(kind -> {
             if (deprecated.add(kind)) {
                 addDeprecated(kind);

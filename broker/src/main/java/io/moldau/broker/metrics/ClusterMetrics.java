@@ -19,27 +19,27 @@ import java.util.stream.Stream;
  * The metrics of the controller. Every broker has them; the cluster-wide gauges are 0 unless it is the controller. On
  * the metrics thread.
  */
-final class ClusterMetrics {
+public final class ClusterMetrics {
 
     /** "None": this cluster was not migrated to another kind of metadata store. */
     private static final int NO_MIGRATION = 4;
 
-    private final MetricSources sources;
+    private final ChannelMetrics sent;
     private final MetricTable table;
     private final MetricGroup channels;
 
     /** The brokers whose requests have metrics. */
     private final Map<Integer, ChannelMetrics.Requests> receivers = new HashMap<>();
 
-    ClusterMetrics(MetricSources sources, MetricTable table) {
-        this.sources = sources;
+    public ClusterMetrics(ControllerMetrics controller, ChannelMetrics sent, MetricTable table) {
+        this.sent = sent;
         this.table = table;
-        this.channels = new MetricGroup(table, "kafka.controller", "ControllerChannelManager");
-        cluster(new MetricGroup(table, "kafka.controller", "KafkaController"));
-        decisions(sources.controller(), table);
+        this.channels = table.group("kafka.controller", "ControllerChannelManager");
+        cluster(table.group("kafka.controller", "KafkaController"));
+        decisions(controller, table);
         channels.gauge(
                 "TotalQueueSize",
-                () -> sources.channels().byBroker().values().stream()
+                () -> sent.byBroker().values().stream()
                         .mapToInt(ChannelMetrics.Requests::waiting)
                         .sum());
     }
@@ -47,9 +47,8 @@ final class ClusterMetrics {
     /**
      * Adds the metrics of brokers to which the controller has connected, and removes those of brokers that are gone.
      */
-    void update() {
-        Map<Integer, ChannelMetrics.Requests> current =
-                Map.copyOf(sources.channels().byBroker());
+    public void update() {
+        Map<Integer, ChannelMetrics.Requests> current = Map.copyOf(sent.byBroker());
         receivers.entrySet().removeIf(known -> {
             // A broker that has registered again gets new request metrics.
             boolean gone = current.get(known.getKey()) != known.getValue();
@@ -94,18 +93,18 @@ final class ClusterMetrics {
     }
 
     private static void decisions(ControllerMetrics metrics, MetricTable table) {
-        MetricGroup stats = new MetricGroup(table, "kafka.controller", "ControllerStats");
+        MetricGroup stats = table.group("kafka.controller", "ControllerStats");
         stats.meter("UncleanLeaderElectionsPerSec", metrics::uncleanElections);
         for (ControllerEvent event : ControllerEvent.values()) {
             stats.timer(event.metricName(), () -> List.of(metrics.handling(event)));
         }
-        MetricGroup events = new MetricGroup(table, "kafka.controller", "ControllerEventManager");
+        MetricGroup events = table.group("kafka.controller", "ControllerEventManager");
         events.gauge("EventQueueSize", metrics::waiting);
         events.times("EventQueueTimeMs", () -> List.of(metrics.queueing()));
     }
 
     private Gauge<Integer> of(ToIntFunction<ClusterImage> value) {
-        return () -> sources.snapshot().get().cluster().map(value::applyAsInt).orElse(0);
+        return () -> table.snapshot().cluster().map(value::applyAsInt).orElse(0);
     }
 
     /** Counts partitions, except those of topics that are being deleted. */

@@ -2,7 +2,6 @@ package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.replication.FetcherMetric;
 import io.moldau.broker.replication.FetcherMetrics;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,34 +21,32 @@ import org.jspecify.annotations.Nullable;
  * each leader, {@code ReplicaFetcherManager} sums both up. All fetchers for one leader appear as the single thread that
  * Kafka has by default. On the metrics thread.
  */
-final class FollowerMetrics {
+public final class FollowerMetrics {
 
     /** The fetch counters of one leader; a change of address creates new metrics. */
     private record Source(int leader, HostPort address, Counters<FetcherMetric> counters) {}
 
     private final FetcherMetrics metrics;
     private final IntFunction<@Nullable HostPort> addresses;
-    private final Supplier<BrokerSnapshot> snapshot;
     private final MetricTable table;
     private final MetricGroup lags;
     private final MetricGroup stats;
 
     /** The names of the metrics of followers. */
-    private final Set<String> followers = new HashSet<>();
+    private final Set<MetricName> followers = new HashSet<>();
 
     /** The meters of requests; any thread reads them. */
     private final Map<Source, Meter> requests = new ConcurrentHashMap<>();
 
     private long version;
 
-    FollowerMetrics(MetricSources sources, MetricTable table) {
-        this.metrics = sources.fetchers();
-        this.addresses = sources.addresses();
-        this.snapshot = sources.snapshot();
+    public FollowerMetrics(FetcherMetrics metrics, IntFunction<@Nullable HostPort> addresses, MetricTable table) {
+        this.metrics = metrics;
+        this.addresses = addresses;
         this.table = table;
-        this.lags = new MetricGroup(table, "kafka.server", "FetcherLagMetrics");
-        this.stats = new MetricGroup(table, "kafka.server", "FetcherStats");
-        MetricGroup manager = new MetricGroup(table, "kafka.server", "ReplicaFetcherManager");
+        this.lags = table.server("FetcherLagMetrics");
+        this.stats = table.server("FetcherStats");
+        MetricGroup manager = table.server("ReplicaFetcherManager");
         manager.gauge("MaxLag", this::maxLag, "clientId", "Replica");
         manager.gauge("MinFetchRate", this::minFetchRate, "clientId", "Replica");
         // Fetchers have no threads that could die, and retry every partition.
@@ -59,7 +55,7 @@ final class FollowerMetrics {
     }
 
     private long maxLag() {
-        return snapshot.get().replicas().values().stream()
+        return table.snapshot().replicas().values().stream()
                 .mapToLong(ReplicaRow::lag)
                 .max()
                 .orElse(0);
@@ -73,7 +69,7 @@ final class FollowerMetrics {
     }
 
     /** Adds the metrics of new followers and leaders, and removes obsolete ones. */
-    void update() {
+    public void update() {
         long now = metrics.version();
         if (now != version) {
             updateFollowers();
@@ -83,9 +79,9 @@ final class FollowerMetrics {
     }
 
     private void updateFollowers() {
-        Map<String, TopicPartition> current = new HashMap<>();
+        Map<MetricName, TopicPartition> current = new HashMap<>();
         metrics.followed().forEach((partition, leader) -> current.put(lagOf(partition, leader), partition));
-        Set<String> gone = new HashSet<>(followers);
+        Set<MetricName> gone = new HashSet<>(followers);
         gone.removeAll(current.keySet());
         gone.forEach(table::remove);
         followers.removeAll(gone);
@@ -97,7 +93,7 @@ final class FollowerMetrics {
         });
     }
 
-    private String lagOf(TopicPartition partition, int leader) {
+    private MetricName lagOf(TopicPartition partition, int leader) {
         return lags.name(
                 "ConsumerLag",
                 "clientId",
@@ -109,7 +105,7 @@ final class FollowerMetrics {
     }
 
     private long lag(TopicPartition partition) {
-        ReplicaRow replica = snapshot.get().replicas().get(partition);
+        ReplicaRow replica = table.snapshot().replicas().get(partition);
         return replica == null ? 0 : replica.lag();
     }
 
@@ -141,7 +137,7 @@ final class FollowerMetrics {
                 name("RequestsPerSec", source), () -> source.counters().get(FetcherMetric.REQUESTS));
     }
 
-    private String name(String metric, Source source) {
+    private MetricName name(String metric, Source source) {
         return stats.name(
                 metric,
                 "clientId",

@@ -4,39 +4,25 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import io.moldau.protocol.metrics.Attributes;
-import io.moldau.protocol.metrics.BeanName;
 import io.moldau.protocol.metrics.Distribution;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of one type, such as {@code kafka.server:type=ReplicaManager}; adds them to the registry. */
-final class MetricGroup {
+public record MetricGroup(MetricTable table, String domain, String type) {
 
-    private final MetricTable table;
-    private final String prefix;
-
-    MetricGroup(MetricTable table, String domain, String type) {
-        this.table = table;
-        this.prefix = domain + ":type=" + type;
-    }
-
-    /**
-     * The name of a metric.
-     *
-     * @param metric empty for an MBean with {@link Attributes}
-     * @param tags alternating keys and values, in Kafka's order: scrapers match the whole text. A tag with an empty
-     *     value is left out
-     */
-    String name(String metric, String... tags) {
-        return BeanName.of(metric.isEmpty() ? prefix : prefix + ",name=" + metric, tags);
+    /** The name of a metric; see {@link MetricName} for the arguments. */
+    public MetricName name(String metric, String... tags) {
+        return new MetricName(domain, type, metric, List.of(tags));
     }
 
     /** The metric of that name, or null. Any thread. */
     @Nullable
     Metric find(String metric, String... tags) {
-        return table.registry().getMetrics().get(name(metric, tags));
+        return table.registry().getMetrics().get(name(metric, tags).bean());
     }
 
     /** The one-minute rate of a meter; 0 before its first event. Any thread. */
@@ -45,12 +31,12 @@ final class MetricGroup {
     }
 
     /** Adds a gauge; {@code value} may block. */
-    void gauge(String metric, Gauge<?> value, String... tags) {
+    public void gauge(String metric, Gauge<?> value, String... tags) {
         table.add(name(metric, tags), value);
     }
 
     /** Adds a meter of a count that only grows. */
-    void meter(String metric, LongSupplier count, String... tags) {
+    public void meter(String metric, LongSupplier count, String... tags) {
         table.addMeter(name(metric, tags), count);
     }
 

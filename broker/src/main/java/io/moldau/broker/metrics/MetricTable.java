@@ -3,31 +3,66 @@ package io.moldau.broker.metrics;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
+import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
+import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Holds the registry, and ticks the metrics that need periodic updates. Metrics are added and removed by one
- * thread at a time, and read by any.
+ * All metrics of one broker. Metrics are added and removed by one thread at a time, and read by any. Reading a gauge may
+ * wait for the loops for a moment, so a loop must not read one: it asks {@link Snapshots} itself.
  */
-final class MetricTable {
+public final class MetricTable {
 
+    /** How often {@link #tick} is to be called. */
+    public static final int TICK_SECONDS = 5;
+
+    /** A metric with its name. */
+    public record Named(MetricName name, Metric metric) {}
+
+    private final Map<String, Named> byBean = new ConcurrentSkipListMap<>();
+    private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+    private final Supplier<BrokerSnapshot> snapshot;
     private final MetricRegistry registry = new MetricRegistry();
     private final Map<String, Ticking> ticking = new ConcurrentHashMap<>();
     private final List<Ticking> sources = new CopyOnWriteArrayList<>();
     private final Clock clock;
     private volatile long lastTickNs;
 
-    MetricTable(Clock clock) {
+    /** An empty table. The threads that read its gauges call {@code snapshot}, which may block. */
+    public MetricTable(Clock clock, Supplier<BrokerSnapshot> snapshot) {
+        this.snapshot = snapshot;
         this.clock = clock;
         this.lastTickNs = clock.nanos();
     }
 
-    MetricRegistry registry() {
+    /** The metrics of one type, such as {@code kafka.log:type=Log}. */
+    public MetricGroup group(String domain, String type) {
+        return new MetricGroup(this, domain, type);
+    }
+
+    /** The metrics of one type in the domain {@code kafka.server}. */
+    public MetricGroup server(String type) {
+        return group("kafka.server", type);
+    }
+
+    /** The metrics in the order of their MBeans' names, in which those of one family follow each other. */
+    public List<Named> all() {
+        return List.copyOf(byBean.values());
+    }
+
+    BrokerSnapshot snapshot() {
+        return snapshot.get();
+    }
+
+    /** The metrics by the names of their MBeans; only this table may change it. */
+    public MetricRegistry registry() {
         return registry;
     }
 
@@ -42,26 +77,29 @@ final class MetricTable {
         void tick(long nowNs);
     }
 
-    void add(String name, Metric metric) {
-        registry.register(name, metric);
+    /** Adds a metric under a name that no other has. */
+    public void add(MetricName name, Metric metric) {
+        String bean = name.bean();
+        registry.register(bean, metric);
+        byBean.put(bean, new Named(name, metric));
         if (metric instanceof Ticking needsTicks) {
-            ticking.put(name, needsTicks);
+            ticking.put(bean, needsTicks);
         }
     }
 
     /** Adds a meter of a count that was 0 at the last tick. */
-    Meter addMeter(String name, LongSupplier count) {
+    Meter addMeter(MetricName name, LongSupplier count) {
         Meter meter = new CountedMeter(count, clock, lastTickNs);
         add(name, meter);
         return meter;
     }
 
-    void addTimer(String name, RecentValues nanos) {
+    void addTimer(MetricName name, RecentValues nanos) {
         add(name, new MeasuredTimer(new CountedMeter(nanos::count, clock, lastTickNs), nanos));
     }
 
     /** Adds a meter of accumulated nanoseconds; its rates are fractions of elapsed time, between 0 and 1. */
-    void addShare(String name, LongSupplier ns) {
+    void addShare(MetricName name, LongSupplier ns) {
         add(name, new CountedMeter(ns, clock, lastTickNs, 1e-9));
     }
 
@@ -70,12 +108,21 @@ final class MetricTable {
         sources.add(source);
     }
 
-    void remove(String name) {
-        ticking.remove(name);
-        registry.remove(name);
+    void remove(MetricName name) {
+        String bean = name.bean();
+        ticking.remove(bean);
+        byBean.remove(bean);
+        registry.remove(bean);
     }
 
-    void tick() {
+    /** Runs a task at the start of each {@link #tick}; it may add and remove metrics. */
+    public void onTick(Runnable task) {
+        tasks.add(task);
+    }
+
+    /** Runs the tasks, then computes rates. To be called at intervals by one thread that is not a loop. */
+    public void tick() {
+        tasks.forEach(Runnable::run);
         long nowNs = clock.nanos();
         sources.forEach(source -> source.tick(nowNs));
         ticking.values().forEach(metric -> metric.tick(nowNs));

@@ -1,39 +1,53 @@
 package io.moldau.broker.metrics;
 
+import com.codahale.metrics.Gauge;
 import io.moldau.broker.network.ConnectionMetric;
 import io.moldau.broker.network.ListenerMetrics;
+import io.moldau.broker.network.RequestMetrics;
 import io.moldau.broker.network.SocketServer;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
-/** The metrics of listeners, connections and network threads. */
-final class NetworkMetrics {
+/** The metrics of listeners, connections, parked requests and network threads. */
+public final class NetworkMetrics {
+
+    /** Kafka's purgatories, each with the APIs whose parked requests it counts. */
+    private static final Map<String, List<String>> PURGATORIES = Map.of(
+            "Produce", List.of("Produce"),
+            "Fetch", List.of("Fetch"),
+            "Rebalance", List.of("JoinGroup", "SyncGroup"),
+            "DeleteRecords", List.of("DeleteRecords"),
+            "topic", List.of("CreateTopics", "DeleteTopics", "CreatePartitions"),
+            "ElectLeader", List.of("ElectLeaders"),
+            "Heartbeat", List.of(),
+            "AlterAcls", List.of(),
+            "RemoteFetch", List.of());
 
     private NetworkMetrics() {}
 
-    static void register(MetricSources sources, MetricTable table) {
-        SocketServer server = sources.server();
-        List<? extends Loop> loops = sources.loops();
+    public static void register(SocketServer server, List<? extends Loop> loops, MetricTable table) {
+        parkedRequests(server, table);
         IdleLoops idle = new IdleLoops(loops, table.clock().nanos());
         table.addTicking(idle);
-        MetricGroup sockets = new MetricGroup(table, "kafka.network", "SocketServer");
+        MetricGroup sockets = table.group("kafka.network", "SocketServer");
         sockets.gauge("NetworkProcessorAvgIdlePercent", idle::share);
         sockets.gauge("ExpiredConnectionsKilledCount", () -> (double) sum(server, ConnectionMetric.EXPIRED));
         sockets.gauge("MemoryPoolUsed", server::requestMemoryBytes);
         sockets.gauge("MemoryPoolAvailable", server::availableMemoryBytes);
-        MetricGroup processors = new MetricGroup(table, "kafka.network", "Processor");
+        MetricGroup processors = table.group("kafka.network", "Processor");
         for (int i = 0; i < loops.size(); i++) {
             int loop = i;
             processors.gauge("IdlePercent", () -> idle.share(loop), "networkProcessor", Integer.toString(i));
         }
         // Requests are handled on the threads that receive them.
-        table.addShare(
-                new MetricGroup(table, "kafka.server", "KafkaRequestHandlerPool").name("RequestHandlerAvgIdlePercent"),
-                idle::idleNs);
-        noQueues(new MetricGroup(table, "kafka.network", "RequestChannel"), loops.size());
-        MetricGroup connections = new MetricGroup(table, "kafka.server", "socket-server-metrics");
+        table.addShare(table.server("KafkaRequestHandlerPool").name("RequestHandlerAvgIdlePercent"), idle::idleNs);
+        noQueues(table.group("kafka.network", "RequestChannel"), loops.size());
+        MetricGroup connections = table.server("socket-server-metrics");
         server.metrics()
                 .forEach(each -> connections.attributes(
                         connections(each, idle, table),
@@ -41,6 +55,32 @@ final class NetworkMetrics {
                         each.listener(),
                         "networkProcessor",
                         Integer.toString(each.loop())));
+    }
+
+    private static void parkedRequests(SocketServer server, MetricTable table) {
+        MetricGroup parked = table.server("DelayedOperationPurgatory");
+        PURGATORIES.forEach((operation, apis) -> {
+            Gauge<Long> now = () -> apis.stream()
+                    .mapToLong(api -> sum(server, api, RequestMetrics::parked))
+                    .sum();
+            parked.gauge("PurgatorySize", now, "delayedOperation", operation);
+            parked.gauge("NumDelayedOperations", now, "delayedOperation", operation);
+        });
+        table.server("DelayedProduceMetrics").meter("ExpiresPerSec", () -> timeouts(server, "Produce"));
+        table.server("DelayedDeleteRecordsMetrics").meter("ExpiresPerSec", () -> timeouts(server, "DeleteRecords"));
+    }
+
+    private static long timeouts(SocketServer server, String api) {
+        return sum(server, api, requests -> requests.error(ErrorCode.REQUEST_TIMED_OUT));
+    }
+
+    private static long sum(SocketServer server, String api, ToLongFunction<RequestMetrics> value) {
+        long sum = 0;
+        for (ListenerMetrics listener : server.metrics()) {
+            RequestMetrics requests = listener.named(api);
+            sum += requests == null ? 0 : value.applyAsLong(requests);
+        }
+        return sum;
     }
 
     private static long sum(SocketServer server, ConnectionMetric metric) {

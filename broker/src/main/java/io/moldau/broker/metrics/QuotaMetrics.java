@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The metrics of client quotas and of the rates of connections: an MBean for each token bucket. On the metrics thread.
  */
-final class QuotaMetrics {
+public final class QuotaMetrics {
 
     private static final double PERCENT_PER_NANO = 1 / ClientQuotas.NANOS_PER_PERCENT;
 
@@ -27,9 +27,9 @@ final class QuotaMetrics {
     private final MetricTable table;
 
     /** The MBean name of each registered bucket. */
-    private final Map<TokenBucket, String> beans = new HashMap<>();
+    private final Map<TokenBucket, MetricName> beans = new HashMap<>();
 
-    QuotaMetrics(ClientQuotas quotas, ConnectionRates rates, MetricTable table) {
+    public QuotaMetrics(ClientQuotas quotas, ConnectionRates rates, MetricTable table) {
         this.quotas = quotas;
         this.table = table;
         for (QuotaType type : List.of(QuotaType.PRODUCE, QuotaType.FETCH, QuotaType.CONTROLLER_MUTATION)) {
@@ -51,7 +51,7 @@ final class QuotaMetrics {
                                     listenerRates.refused()::count),
                     "listener",
                     listener);
-            new MetricGroup(table, "kafka.network", "Acceptor")
+            table.group("kafka.network", "Acceptor")
                     .meter(
                             "AcceptorBlockedPercent",
                             () -> TimeUnit.MILLISECONDS.toNanos(pauses.sumMs()),
@@ -61,13 +61,13 @@ final class QuotaMetrics {
     }
 
     /** Adds the MBeans of new buckets, and removes those of buckets that are gone. */
-    void update() {
+    public void update() {
         Set<TokenBucket> gone = new HashSet<>(beans.keySet());
-        Set<String> names = new HashSet<>(beans.values());
+        Set<MetricName> names = new HashSet<>(beans.values());
         for (QuotaType type : QuotaType.values()) {
             quotas.buckets(type).active().forEach((entity, bucket) -> {
                 if (!gone.remove(bucket)) {
-                    String name = name(type, entity);
+                    MetricName name = name(type, entity);
                     // The name is taken while a dropped bucket has it, or if a client has the id "<default>".
                     if (names.add(name)) {
                         beans.put(bucket, name);
@@ -80,16 +80,14 @@ final class QuotaMetrics {
     }
 
     /** Kafka encodes the user as in ZooKeeper, and leaves the client id as it is. */
-    private String name(QuotaType type, QuotaEntity entity) {
+    private MetricName name(QuotaType type, QuotaEntity entity) {
         List<List<String>> tags = entity.parts((tag, name) ->
                 List.of(tag, name == null || tag.equals(QuotaEntity.USER) ? StoredNames.encode(name) : name));
         return group(type).name("", tags.stream().flatMap(List::stream).toArray(String[]::new));
     }
 
     private MetricGroup group(QuotaType type) {
-        return new MetricGroup(
-                table,
-                "kafka.server",
+        return table.server(
                 switch (type) {
                     case PRODUCE -> "Produce";
                     case FETCH -> "Fetch";

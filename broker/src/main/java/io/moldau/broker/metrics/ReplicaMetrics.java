@@ -1,7 +1,6 @@
 package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
-import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.inspect.snapshot.ReplicaRow;
 import io.moldau.broker.partition.IsrMetric;
 import io.moldau.broker.partition.PartitionMetrics;
@@ -13,34 +12,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of replicas: {@code ReplicaManager} sums them up, {@code Partition} and {@code Log} describe each of
  * them. On the metrics thread.
  */
-final class ReplicaMetrics {
+public final class ReplicaMetrics {
+
+    private record ReplicaGauge(String domain, String type, String name, Function<ReplicaRow, Number> value) {}
+
+    private static final List<ReplicaGauge> GAUGES = List.of(
+            ofPartition("UnderReplicated", replica -> flag(replica.isUnderReplicated())),
+            ofPartition("UnderMinIsr", replica -> flag(replica.isUnderMinIsr())),
+            ofPartition("AtMinIsr", replica -> flag(replica.isAtMinIsr())),
+            ofPartition("InSyncReplicasCount", replica -> replica.isr().size()),
+            ofPartition("ReplicasCount", replica -> replica.replicas().size()),
+            ofPartition("LastStableOffsetLag", replica -> replica.highWatermark() - replica.lastStableOffset()),
+            ofLog("Size", ReplicaRow::sizeInBytes),
+            ofLog("NumLogSegments", ReplicaRow::segments),
+            ofLog("LogStartOffset", ReplicaRow::logStartOffset),
+            ofLog("LogEndOffset", ReplicaRow::endOffset));
 
     private final PartitionMetrics metrics;
-    private final Supplier<BrokerSnapshot> snapshot;
     private final MetricTable table;
-    private final MetricGroup partitions;
-    private final MetricGroup logs;
 
     /** The names of the metrics of each replica. */
-    private final Map<TopicPartition, List<String>> replicas = new HashMap<>();
+    private final Map<TopicPartition, List<MetricName>> replicas = new HashMap<>();
 
     private long version;
 
-    /** @param snapshot may block */
-    ReplicaMetrics(PartitionMetrics metrics, Supplier<BrokerSnapshot> snapshot, MetricTable table) {
+    public ReplicaMetrics(PartitionMetrics metrics, MetricTable table) {
         this.metrics = metrics;
-        this.snapshot = snapshot;
         this.table = table;
-        this.partitions = new MetricGroup(table, "kafka.cluster", "Partition");
-        this.logs = new MetricGroup(table, "kafka.log", "Log");
-        MetricGroup manager = new MetricGroup(table, "kafka.server", "ReplicaManager");
+        MetricGroup manager = table.server("ReplicaManager");
         manager.gauge("LeaderCount", count(ReplicaRow::isLeader));
         manager.gauge("PartitionCount", count(replica -> true));
         manager.gauge("ReassigningPartitions", count(ReplicaRow::isReassigning));
@@ -50,7 +55,7 @@ final class ReplicaMetrics {
         manager.gauge("AtMinIsrPartitionCount", count(ReplicaRow::isAtMinIsr));
         manager.gauge(
                 "ProducerIdCount",
-                () -> snapshot.get().replicas().values().stream()
+                () -> table.snapshot().replicas().values().stream()
                         .mapToInt(ReplicaRow::producers)
                         .sum());
         for (IsrMetric metric : IsrMetric.values()) {
@@ -59,12 +64,12 @@ final class ReplicaMetrics {
     }
 
     private Gauge<Integer> count(Predicate<ReplicaRow> which) {
-        return () ->
-                (int) snapshot.get().replicas().values().stream().filter(which).count();
+        return () -> (int)
+                table.snapshot().replicas().values().stream().filter(which).count();
     }
 
     /** Adds the metrics of new replicas, and removes those of replicas that are gone. */
-    void update() {
+    public void update() {
         long now = metrics.version();
         if (now == version) {
             return;
@@ -79,48 +84,36 @@ final class ReplicaMetrics {
     }
 
     private void remove(TopicPartition partition) {
-        List<String> names = replicas.remove(partition);
+        List<MetricName> names = replicas.remove(partition);
         if (names != null) {
             names.forEach(table::remove);
         }
     }
 
-    private List<String> add(TopicPartition id) {
-        return List.of(
-                add(partitions, id, "UnderReplicated", replica -> flag(replica.isUnderReplicated())),
-                add(partitions, id, "UnderMinIsr", replica -> flag(replica.isUnderMinIsr())),
-                add(partitions, id, "AtMinIsr", replica -> flag(replica.isAtMinIsr())),
-                add(
-                        partitions,
-                        id,
-                        "InSyncReplicasCount",
-                        replica -> replica.isr().size()),
-                add(
-                        partitions,
-                        id,
-                        "ReplicasCount",
-                        replica -> replica.replicas().size()),
-                add(
-                        partitions,
-                        id,
-                        "LastStableOffsetLag",
-                        replica -> replica.highWatermark() - replica.lastStableOffset()),
-                add(logs, id, "Size", ReplicaRow::sizeInBytes),
-                add(logs, id, "NumLogSegments", ReplicaRow::segments),
-                add(logs, id, "LogStartOffset", ReplicaRow::logStartOffset),
-                add(logs, id, "LogEndOffset", ReplicaRow::endOffset));
+    private List<MetricName> add(TopicPartition id) {
+        // One list for all names of a replica, because there are many.
+        List<String> tags = List.of("topic", id.topic(), "partition", Integer.toString(id.partition()));
+        return GAUGES.stream()
+                .map(each -> {
+                    MetricName name = new MetricName(each.domain(), each.type(), each.name(), tags);
+                    Gauge<Number> gauge =
+                            () -> valueOf(table.snapshot().replicas().get(id), each.value());
+                    table.add(name, gauge);
+                    return name;
+                })
+                .toList();
+    }
+
+    private static ReplicaGauge ofPartition(String name, Function<ReplicaRow, Number> value) {
+        return new ReplicaGauge("kafka.cluster", "Partition", name, value);
+    }
+
+    private static ReplicaGauge ofLog(String name, Function<ReplicaRow, Number> value) {
+        return new ReplicaGauge("kafka.log", "Log", name, value);
     }
 
     private static int flag(boolean value) {
         return value ? 1 : 0;
-    }
-
-    private String add(
-            MetricGroup group, TopicPartition id, String metric, Function<ReplicaRow, ? extends Number> value) {
-        String name = group.name(metric, "topic", id.topic(), "partition", Integer.toString(id.partition()));
-        Gauge<Number> gauge = () -> valueOf(snapshot.get().replicas().get(id), value);
-        table.add(name, gauge);
-        return name;
     }
 
     /** A replica that has just been removed counts as 0, until its metrics are removed as well. */

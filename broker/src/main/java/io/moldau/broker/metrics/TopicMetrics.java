@@ -4,16 +4,16 @@ import io.moldau.broker.partition.PartitionMetrics;
 import io.moldau.broker.partition.TopicMetric;
 import io.moldau.protocol.metrics.Counters;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * {@code BrokerTopicMetrics}: the totals are registered at startup, a topic's meter with its first event. On the
  * metrics thread.
  */
-final class TopicMetrics {
+public final class TopicMetrics {
 
     private final PartitionMetrics metrics;
     private final MetricTable table;
@@ -22,19 +22,19 @@ final class TopicMetrics {
     /** The names of the metrics of each topic. */
     private final Map<String, Topic> topics = new HashMap<>();
 
-    private record Topic(Counters<TopicMetric> counters, Set<String> names) {}
+    private record Topic(Counters<TopicMetric> counters, Set<MetricName> names) {}
 
-    TopicMetrics(PartitionMetrics metrics, MetricTable table) {
+    public TopicMetrics(PartitionMetrics metrics, MetricTable table) {
         this.metrics = metrics;
         this.table = table;
-        this.group = new MetricGroup(table, "kafka.server", "BrokerTopicMetrics");
+        this.group = table.server("BrokerTopicMetrics");
         for (TopicMetric metric : TopicMetric.values()) {
             group.meter(metric.metricName(), () -> metrics.total().get(metric));
         }
     }
 
     /** Adds the metrics of topics for which something was counted, and removes those of topics that are gone. */
-    void update() {
+    public void update() {
         Map<String, Counters<TopicMetric>> current = metrics.byTopic();
         Iterator<Map.Entry<String, Topic>> known = topics.entrySet().iterator();
         while (known.hasNext()) {
@@ -46,7 +46,7 @@ final class TopicMetrics {
             }
         }
         current.forEach((name, counters) ->
-                add(name, topics.computeIfAbsent(name, added -> new Topic(counters, new TreeSet<>()))));
+                add(name, topics.computeIfAbsent(name, added -> new Topic(counters, new HashSet<>()))));
     }
 
     /** The topics of which this broker has a replica. Any thread. */
@@ -62,7 +62,7 @@ final class TopicMetrics {
     private void add(String name, Topic topic) {
         for (TopicMetric metric : TopicMetric.values()) {
             if (metric.isPerTopic() && topic.counters().get(metric) > 0) {
-                String bean = group.name(metric.metricName(), "topic", name);
+                MetricName bean = group.name(metric.metricName(), "topic", name);
                 if (topic.names().add(bean)) {
                     table.addMeter(bean, () -> topic.counters().get(metric));
                 }

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The relations over this broker's connections and requests. Rates and times are those of the MBeans. Any thread. */
-record TrafficRelations(int brokerId, SocketServer server, ApiMetrics apis, TopicMetrics topics, Loop controllerLoop) {
-    List<Source<?>> sources() {
+public record TrafficRelations(
+        int brokerId, SocketServer server, ApiMetrics apis, TopicMetrics topics, Loop controllerLoop) {
+    public List<Source<?>> sources() {
         return List.of(
                 // No API of Kafka tells a client who else is connected, so only administrators see that.
                 new Source<>(connections(), Scope.EACH_BROKER, this::describeConnections)

@@ -9,17 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
-import io.moldau.broker.api.fetch.FetchMetric;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
-import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.log.Batches;
-import io.moldau.broker.maintenance.audit.AuditMetric;
-import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.quota.ReplicationQuota;
@@ -34,11 +29,8 @@ import io.moldau.controller.active.ControllerMetrics;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.publish.NetworkChannel;
-import io.moldau.controller.store.StoreMetrics;
 import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.message.UpdateMetadataRequest;
-import io.moldau.protocol.metrics.Counters;
-import io.moldau.protocol.metrics.Distribution;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
@@ -52,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BrokerMetricsTest {
@@ -88,7 +81,7 @@ class BrokerMetricsTest {
             fixture.partitions(),
             fixture.store(),
             groups,
-            groups,
+            List.of(groups),
             () -> cluster,
             fixture.controllerLoop,
             fixture.scheduler.clock());
@@ -101,38 +94,15 @@ class BrokerMetricsTest {
                     new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),
             "PLAINTEXT");
 
-    private final SocketServer server = new SocketServer(
-            CONFIG.network(),
-            new ManualTransport(fixture.scheduler),
-            List.of(fixture.controllerLoop),
-            fixture.scheduler.clock(),
-            request -> {},
-            1 << 20);
-    private final BrokerMetrics metrics = new BrokerMetrics(new MetricSources(
-            BROKER,
-            "cluster",
-            fixture.scheduler.clock(),
-            this::snapshot,
-            () -> MetadataImage.EMPTY,
-            fixture.partitions().metrics(),
-            fetching,
-            addresses::get,
-            server,
-            List.of(fixture.controllerLoop),
-            new Counters<>(FetchMetric.class),
-            new ControllerMetrics(),
-            channel.metrics(),
-            new StoreMetrics(),
-            new Distribution(),
-            new Counters<>(AuditMetric.class),
-            () -> 0,
-            groupKind.metrics(),
-            fixture.store()::cleaner,
-            NoCoordinator.verifier(),
-            NoCoordinator.markers(),
-            900_000,
-            () -> false,
-            List.of("disk")));
+    private final MetricTable metrics = new MetricTable(scheduler.clock(), this::snapshot);
+
+    @BeforeEach
+    void addMetrics() {
+        metrics.onTick(new TopicMetrics(fixture.partitions().metrics(), metrics)::update);
+        metrics.onTick(new ReplicaMetrics(fixture.partitions().metrics(), metrics)::update);
+        metrics.onTick(new FollowerMetrics(fetching, addresses::get, metrics)::update);
+        metrics.onTick(new ClusterMetrics(new ControllerMetrics(), channel.metrics(), metrics)::update);
+    }
 
     private BrokerSnapshot snapshot() {
         CompletableFuture<BrokerSnapshot> taken = snapshots.latest();
@@ -141,7 +111,7 @@ class BrokerMetricsTest {
     }
 
     private void tick() {
-        fixture.scheduler.clock().advance(BrokerMetrics.TICK_SECONDS * 1_000L);
+        fixture.scheduler.clock().advance(MetricTable.TICK_SECONDS * 1_000L);
         metrics.tick();
     }
 
@@ -190,6 +160,9 @@ class BrokerMetricsTest {
         fixture.stop(ZERO, 1, true);
         tick();
         assertThat(metrics.registry().getNames()).doesNotContain(size, underReplicated);
+        assertThat(metrics.all())
+                .extracting(each -> each.name().bean())
+                .containsExactlyElementsOf(metrics.registry().getNames());
     }
 
     @Test
@@ -215,7 +188,7 @@ class BrokerMetricsTest {
         tick();
         assertThat(meter("kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec,topic=topic")
                         .getOneMinuteRate())
-                .isEqualTo(10.0 / BrokerMetrics.TICK_SECONDS);
+                .isEqualTo(10.0 / MetricTable.TICK_SECONDS);
     }
 
     @Test
@@ -243,7 +216,7 @@ class BrokerMetricsTest {
 
     @Test
     void describesTheQuorumByTheNamesOfKRaft() {
-        metrics.addQuorum(() -> new QuorumView("follower", 2, 7, 40, 3, 1, 1), scheduler.clock());
+        ServerMetrics.ofQuorum(() -> new QuorumView("follower", 2, 7, 40, 3, 1, 1), metrics);
 
         assertThat(gauge("kafka.server:type=raft-metrics"))
                 .isEqualTo(Map.of(

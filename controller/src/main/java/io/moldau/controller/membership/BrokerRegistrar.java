@@ -64,11 +64,6 @@ public final class BrokerRegistrar {
         this.maxWaitMs = maxWaitMs;
     }
 
-    /** A registrar whose alarms nobody reads. */
-    public BrokerRegistrar(MetadataStore store, Loop loop, int brokerId, BrokerNode node, long maxWaitMs) {
-        this(store, loop, brokerId, node, maxWaitMs, new Alarms());
-    }
-
     /**
      * Registers the broker in the current session. To be called once for each session; a later call abandons an earlier
      * one that still waits.

@@ -72,7 +72,7 @@ abstract class ControllerScene {
                     -1,
                     0,
                     lostWrites);
-            this.registrar = new BrokerRegistrar(store, loop, id, node, 7_000);
+            this.registrar = new BrokerRegistrar(store, loop, id, node, 7_000, new Alarms());
         }
 
         Node start() {

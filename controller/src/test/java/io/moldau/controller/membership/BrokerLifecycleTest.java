@@ -18,6 +18,7 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.runtime.Alarms;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +54,7 @@ class BrokerLifecycleTest extends StoreFixture {
                 "cluster",
                 LeaderPolicy.NO_AUTO_REBALANCE,
                 Map.of()));
-        BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS);
+        BrokerRegistrar registrar = new BrokerRegistrar(session, loop, 1, node("a"), PATIENCE_MS, new Alarms());
         lifecycle.join(registrar, controller, registrations::add);
         scheduler.runReady();
     }

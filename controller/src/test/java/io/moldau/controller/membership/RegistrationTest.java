@@ -11,6 +11,7 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.protocol.runtime.Alarms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -55,7 +56,7 @@ class RegistrationTest extends StoreFixture {
     private BrokerRegistrar registrar(MemoryStore session, String host) {
         BrokerNode node =
                 new BrokerNode(List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, host, 9092)), null, -1, 0);
-        return new BrokerRegistrar(session, loop, 1, node, 7_000);
+        return new BrokerRegistrar(session, loop, 1, node, 7_000, new Alarms());
     }
 
     private Outcome<BrokerRegistration> register(MemoryStore session, String host) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param replicas all replicas on this broker, in no order
  * @param groups counts the groups that this broker coordinates
- * @param coordinators the replicas of the logs of group coordinators and transaction coordinators
+ * @param coordinators the replicas of the logs of all kinds of coordinators
  * @param cluster the state of the cluster, if this broker is its controller
  */
 public record BrokerSnapshot(

@@ -23,45 +23,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The relations over the groups and transactions that this broker coordinates. Any thread. */
-public final class CoordinatorRelations {
+/**
+ * The relations over the groups and transactions that this broker coordinates. Any thread.
+ *
+ * @param loop the controller loop
+ */
+public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     private record AssignmentRow(MemberRow member, int generation, TopicPartition partition) {}
 
-    private final int brokerId;
-    private final Coordinators<GroupShard> groups;
-    private final Coordinators<TransactionCoordinator> transactions;
-    private final Loop loop;
-    private final long heapBytes;
-
-    /** @param loop the controller loop */
-    public CoordinatorRelations(
-            int brokerId,
-            Coordinators<GroupShard> groups,
-            Coordinators<TransactionCoordinator> transactions,
-            Loop loop,
-            long heapBytes) {
-        this.brokerId = brokerId;
-        this.groups = groups;
-        this.transactions = transactions;
-        this.loop = loop;
-        this.heapBytes = heapBytes;
-    }
-
-    /** The sources, for the catalog. */
-    public List<Source<?>> sources() {
+    public List<Source<?>> ofGroups(Coordinators<GroupShard> groups) {
         return List.of(
-                ofGroups(GroupRow.VIEW, group -> Stream.of(row(group))),
-                ofGroups(MemberRow.VIEW, CoordinatorRelations::membersOf),
-                ofGroups(assignments(), CoordinatorRelations::assignmentsOf),
-                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)),
-                Source.derived(
-                        TransactionRow.VIEW,
-                        Scope.EACH_BROKER,
-                        () -> collect(transactions, coordinator -> coordinator.list(any -> true)),
-                        all -> all.stream().map(this::transaction)));
+                described(groups, GroupRow.VIEW, group -> Stream.of(row(group))),
+                described(groups, MemberRow.VIEW, CoordinatorRelations::membersOf),
+                described(groups, assignments(), CoordinatorRelations::assignmentsOf),
+                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)));
     }
 
-    private <T> Source<T> ofGroups(View<T> view, Function<GroupStatus, Stream<T>> rows) {
+    public List<Source<?>> ofTransactions(Coordinators<TransactionCoordinator> transactions) {
+        return List.of(Source.derived(
+                TransactionRow.VIEW,
+                Scope.EACH_BROKER,
+                () -> collect(transactions, coordinator -> coordinator.list(any -> true)),
+                all -> all.stream().map(this::transaction)));
+    }
+
+    private <T> Source<T> described(
+            Coordinators<GroupShard> groups, View<T> view, Function<GroupStatus, Stream<T>> rows) {
         return Source.derived(
                 view,
                 Scope.EACH_BROKER,

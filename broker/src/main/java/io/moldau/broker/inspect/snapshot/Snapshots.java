@@ -42,7 +42,7 @@ public final class Snapshots {
     private final Partitions partitions;
     private final LogStore logs;
     private final Coordinators<GroupShard> groups;
-    private final Coordinators<?> transactions;
+    private final List<Coordinators<?>> kinds;
     private final Supplier<Optional<ClusterImage>> cluster;
     private final Loop controllerLoop;
     private final Clock clock;
@@ -50,6 +50,8 @@ public final class Snapshots {
     private volatile BrokerSnapshot lastAwaited = BrokerSnapshot.EMPTY;
 
     /**
+     * @param groups whose groups and offsets a snapshot counts
+     * @param kinds all kinds of coordinators
      * @param cluster the state of the cluster, if this broker is its controller; called on {@code controllerLoop}
      * @param controllerLoop the loop of {@code logs}
      */
@@ -57,14 +59,14 @@ public final class Snapshots {
             Partitions partitions,
             LogStore logs,
             Coordinators<GroupShard> groups,
-            Coordinators<?> transactions,
+            List<Coordinators<?>> kinds,
             Supplier<Optional<ClusterImage>> cluster,
             Loop controllerLoop,
             Clock clock) {
         this.partitions = partitions;
         this.logs = logs;
         this.groups = groups;
-        this.transactions = transactions;
+        this.kinds = kinds;
         this.cluster = cluster;
         this.controllerLoop = controllerLoop;
         this.clock = clock;
@@ -122,7 +124,7 @@ public final class Snapshots {
                         (GroupShard shard, Consumer<GroupCounts> done) -> done.accept(shard.count()),
                         (counts, loading) -> Gather.each(
                                 controllerLoop,
-                                List.of(groups, transactions),
+                                kinds,
                                 (Coordinators<?> kind, Consumer<List<CoordinatorStatus>> done) ->
                                         kind.describe(controllerLoop, done),
                                 (List<List<CoordinatorStatus>> coordinators) -> callback.accept(new BrokerSnapshot(

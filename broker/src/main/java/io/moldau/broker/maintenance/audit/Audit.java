@@ -85,7 +85,7 @@ final class Audit {
     void start() {
         Gather.<PartitionShard, List<Target>>each(
                 loop,
-                ports.partitions().get().shards(),
+                ports.partitions().shards(),
                 (shard, found) -> shard.loop().run(() -> found.accept(targetsIn(shard))),
                 found -> {
                     List<Target> targets =

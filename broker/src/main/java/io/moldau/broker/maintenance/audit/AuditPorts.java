@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What audits use of the rest of the broker. Safe from any thread.
  *
- * @param partitions not called before the broker has built them
  * @param addresses the inter-broker address of a broker, or null while it is not registered
  * @param dialer for the inter-broker listener; its loop owns the audits
  */
 public record AuditPorts(
         int brokerId,
-        Supplier<Partitions> partitions,
+        Partitions partitions,
         Supplier<MetadataImage> image,
         IntFunction<@Nullable HostPort> addresses,
         Dialer dialer,

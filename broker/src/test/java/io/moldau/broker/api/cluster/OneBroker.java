@@ -29,6 +29,7 @@ import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaRequest;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
+import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.system.SystemSecurity;
@@ -115,7 +116,7 @@ public final class OneBroker implements BrokerChannel {
         stored.listen(controller::onConfig);
         membership.watch(new ConfigFeed(store, stored), () -> {});
         membership.join(
-                new BrokerRegistrar(store, loop, 1, node, 1_000),
+                new BrokerRegistrar(store, loop, 1, node, 1_000, new Alarms()),
                 controller,
                 registered -> metadata.onRegistered(
                         registered.map(BrokerRegistration::epoch).value()));

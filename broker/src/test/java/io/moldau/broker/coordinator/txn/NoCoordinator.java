@@ -1,6 +1,5 @@
 package io.moldau.broker.coordinator.txn;
 
-import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.ManualTransport;
@@ -16,11 +15,6 @@ public final class NoCoordinator {
     /** For handlers whose tests have no transactions. */
     public static TransactionVerifier verifier() {
         return new TransactionVerifier(id -> null, "PLAINTEXT", dialer(), new SplittableRandom(1), true);
-    }
-
-    /** Has nothing to send. */
-    public static TransactionMarkerSender markers() {
-        return new TransactionMarkerSender(() -> MetadataImage.EMPTY, "PLAINTEXT", dialer(), new SplittableRandom(1));
     }
 
     private static Dialer dialer() {

@@ -11,6 +11,7 @@ import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.api.TopicPartition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -34,7 +35,7 @@ class SnapshotsTest {
             fixture.partitions(),
             fixture.store(),
             groups,
-            groups,
+            List.of(groups),
             Optional::empty,
             fixture.controllerLoop,
             fixture.scheduler.clock());

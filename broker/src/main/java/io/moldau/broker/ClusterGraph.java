@@ -1,0 +1,85 @@
+package io.moldau.broker;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.AlterConfigsHandler;
+import io.moldau.broker.api.cluster.AlterQuorumHandler;
+import io.moldau.broker.api.cluster.ConfigChanges;
+import io.moldau.broker.api.cluster.DescribeBrokerHandler;
+import io.moldau.broker.api.cluster.DescribeClusterHandler;
+import io.moldau.broker.api.cluster.DescribeConfigsHandler;
+import io.moldau.broker.api.cluster.DescribeQuorumHandler;
+import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
+import io.moldau.broker.api.cluster.Loggers;
+import io.moldau.broker.api.cluster.MetadataHandler;
+import io.moldau.broker.api.cluster.MigrateMetadataHandler;
+import io.moldau.broker.api.cluster.QuorumCalls;
+import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
+import io.moldau.broker.api.control.ReadMetadataHandler;
+import io.moldau.broker.api.security.AlterClientQuotasHandler;
+import io.moldau.broker.api.security.DescribeClientQuotasHandler;
+import io.moldau.broker.control.MembershipAlarms;
+import io.moldau.broker.coordinator.topics.InternalTopics;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.MetadataRelations;
+import io.moldau.broker.metadata.FormerBrokers;
+import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.TopicConfigs;
+import io.moldau.broker.metrics.AlarmMetrics;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.ServerMetrics;
+import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.network.authentication.SecurityChanges;
+import io.moldau.controller.store.ConfigWriter;
+import java.util.List;
+import java.util.Optional;
+
+/** The part of a broker's graph that describes the cluster to clients, and changes its settings, quotas and quorum. */
+record ClusterGraph(BrokerContext broker, ControlPlane control, Listeners listeners, Optional<QuorumGraph> quorum)
+        implements Part {
+
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        BrokerPorts ports = broker.ports();
+        Configs configs = broker.configs();
+        MetadataCache metadata = broker.metadata();
+        ConfigChanges changes = new ConfigChanges(
+                new ConfigWriter(ports.store()),
+                broker.loop(),
+                configs.stored(),
+                configs.broker(),
+                broker.id(),
+                metadata,
+                new SecurityChanges(listeners, ports.random(), ports.background(), broker.loop()));
+        Loggers loggers = new Loggers(broker.id(), ports.logLevels());
+        QuorumCalls calls = quorum.map(QuorumGraph::calls).orElseGet(() -> new QuorumCalls(broker.loop(), null, null));
+        return List.of(
+                broker.awaitingMetadata(new MetadataHandler(metadata, broker.clusterId(), control.creation())),
+                broker.awaitingMetadata(new DescribeClusterHandler(metadata, broker.clusterId())),
+                new DescribeBrokerHandler(broker.id(), ports.clock(), ports.alarms(), FormerBrokers.of(metadata)),
+                new UpdateFeaturesHandler(changes),
+                broker.awaitingMetadata(
+                        new DescribeConfigsHandler(configs.broker(), broker.id(), configs.topics(), metadata, loggers)),
+                broker.awaitingMetadata(new AlterConfigsHandler(changes)),
+                broker.awaitingMetadata(new IncrementalAlterConfigsHandler(changes, loggers)),
+                new DescribeClientQuotasHandler(ports.store(), broker.loop()),
+                new AlterClientQuotasHandler(changes),
+                new DescribeQuorumHandler(calls, broker.listener(), ports.clock()),
+                new AlterQuorumHandler(calls),
+                new MigrateMetadataHandler(calls),
+                broker.interBrokerOnly(new ReadMetadataHandler(ports.store(), broker.loop())));
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        ServerMetrics.ofBroker(broker.id(), broker.clusterId(), broker.stopping()::get, broker::image, table);
+        table.onTick(new AlarmMetrics(broker.ports().alarms(), MembershipAlarms.NAMES, table)::update);
+    }
+
+    @Override
+    public List<Source<?>> relations() {
+        TopicConfigs topics = broker.configs().topics();
+        return new MetadataRelations(
+                        broker::image, topics, broker.history(), control.controller()::image, InternalTopics::contains)
+                .sources();
+    }
+}

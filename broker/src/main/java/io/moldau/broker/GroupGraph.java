@@ -1,0 +1,95 @@
+package io.moldau.broker;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.api.group.DeleteGroupsHandler;
+import io.moldau.broker.api.group.DescribeCoordinatorsHandler;
+import io.moldau.broker.api.group.DescribeGroupsHandler;
+import io.moldau.broker.api.group.FindCoordinatorHandler;
+import io.moldau.broker.api.group.GroupCalls;
+import io.moldau.broker.api.group.GroupCoordinatorLookup;
+import io.moldau.broker.api.group.HeartbeatHandler;
+import io.moldau.broker.api.group.JoinGroupHandler;
+import io.moldau.broker.api.group.LeaveGroupHandler;
+import io.moldau.broker.api.group.ListGroupsHandler;
+import io.moldau.broker.api.group.OffsetCommitHandler;
+import io.moldau.broker.api.group.OffsetDeleteHandler;
+import io.moldau.broker.api.group.OffsetFetchHandler;
+import io.moldau.broker.api.group.SyncGroupHandler;
+import io.moldau.broker.api.group.TxnOffsetCommitHandler;
+import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
+import io.moldau.broker.metadata.DeletedTopics;
+import io.moldau.broker.metrics.CoordinatorMetrics;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.partition.Partitions;
+import java.util.List;
+
+/** The part of a broker's graph that coordinates groups and keeps their offsets. */
+final class GroupGraph implements Part {
+
+    private final BrokerContext broker;
+    private final GroupCoordinatorKind kind;
+    private final Coordinators<GroupShard> shards;
+    private final List<ApiHandler<?>> handlers;
+
+    GroupGraph(BrokerContext broker, Partitions partitions, TransactionGraph transactions, AutoCreation creation) {
+        BrokerPorts ports = broker.ports();
+        this.broker = broker;
+        this.kind = new GroupCoordinatorKind(broker.config().groups(), ports.clock(), ports::random);
+        this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());
+        broker.metadata().listenToDeletions(topics -> shards.runOnAll(shard -> shard.topicsDeleted(topics)));
+        new DeletedTopics(broker.id(), ports.store(), broker.loop(), ports.clock(), deleted -> {
+                    kind.onDeletedTopics(deleted);
+                    shards.runOnAll(shard -> shard.onDeletedTopics(deleted));
+                })
+                .follow(broker.metadata());
+        GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(broker::image);
+        GroupCalls calls = new GroupCalls(lookup, partitions, shards);
+        OffsetCommitHandler commits = new OffsetCommitHandler(calls, broker::image);
+        this.handlers = List.of(
+                broker.awaitingMetadata(
+                        new FindCoordinatorHandler(broker::image, lookup, creation, transactions.lookup())),
+                new JoinGroupHandler(calls),
+                new SyncGroupHandler(calls),
+                new HeartbeatHandler(calls),
+                new LeaveGroupHandler(calls),
+                commits,
+                new TxnOffsetCommitHandler(commits, lookup, partitions, transactions.verifier()),
+                new OffsetFetchHandler(calls),
+                new OffsetDeleteHandler(calls, broker::image),
+                new DescribeGroupsHandler(calls),
+                new ListGroupsHandler(shards),
+                new DeleteGroupsHandler(calls),
+                new DescribeCoordinatorsHandler(shards));
+    }
+
+    Coordinators<GroupShard> shards() {
+        return shards;
+    }
+
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return handlers;
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        new CoordinatorMetrics(table).ofGroups(kind.metrics());
+    }
+
+    @Override
+    public List<Source<?>> relations() {
+        return new CoordinatorRelations(
+                        broker.id(), broker.loop(), broker.ports().heapBytes())
+                .ofGroups(shards);
+    }
+
+    @Override
+    public List<Coordinators<?>> coordinators() {
+        return List.of(shards);
+    }
+}
