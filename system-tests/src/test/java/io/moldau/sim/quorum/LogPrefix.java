@@ -1,8 +1,8 @@
 package io.moldau.sim.quorum;
 
 import io.moldau.controller.store.raft.Member;
-import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.microraft.EngineBytes;
+import io.moldau.protocol.message.quorum.StorageChange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A Raft log from its very first entry on, whatever snapshots have replaced: its last entry, and the log before it. */
 final class LogPrefix {
-    static final LogPrefix EMPTY = new LogPrefix(null, new RaftStorage.Entry(0, 0, new byte[0]), Optional.empty());
+    static final LogPrefix EMPTY = new LogPrefix(null, new StorageChange.Entry(0, 0, new byte[0]), Optional.empty());
 
     private final @Nullable LogPrefix before;
-    private final RaftStorage.Entry last;
+    private final StorageChange.Entry last;
     private final Optional<List<Member>> voters;
 
-    private LogPrefix(@Nullable LogPrefix before, RaftStorage.Entry last, Optional<List<Member>> voters) {
+    private LogPrefix(@Nullable LogPrefix before, StorageChange.Entry last, Optional<List<Member>> voters) {
         this.before = before;
         this.last = last;
         this.voters = voters;
     }
 
-    LogPrefix append(RaftStorage.Entry entry) {
+    LogPrefix append(StorageChange.Entry entry) {
         return new LogPrefix(this, entry, EngineBytes.voters(entry).or(() -> voters));
     }
 
@@ -54,7 +54,7 @@ final class LogPrefix {
         return upTo(other.index()) == other;
     }
 
-    boolean consistsOf(LogPrefix prefix, RaftStorage.Entry entry) {
+    boolean consistsOf(LogPrefix prefix, StorageChange.Entry entry) {
         return before == prefix && Arrays.equals(last.data(), entry.data());
     }
 

@@ -10,6 +10,7 @@ import io.microraft.model.message.VoteResponse;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.microraft.EngineBytes;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.sim.check.Rule;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -86,7 +87,7 @@ enum PlantedBug implements Interference {
         public RaftStorage storage(RaftStorage real) {
             return intercept(RaftStorage.class, real, "open", (arguments, call) -> {
                 RaftStorage.Stored stored = real.open();
-                var vote = new RaftStorage.Vote(stored.vote().term(), RaftStorage.Vote.NOBODY);
+                var vote = new StorageChange.Vote(stored.vote().term(), RaftStorage.NOBODY);
                 return new RaftStorage.Stored(stored.identity(), vote, stored.snapshot(), stored.entries());
             });
         }
@@ -96,10 +97,10 @@ enum PlantedBug implements Interference {
     ACKNOWLEDGES_BEFORE_THE_FLUSH(Rule.LEADER_COMPLETENESS) {
         @Override
         public RaftStorage storage(RaftStorage real) {
-            List<RaftStorage.Change> buffered = new ArrayList<>();
+            List<StorageChange> buffered = new ArrayList<>();
             return intercept(RaftStorage.class, real, "write", (arguments, call) -> {
-                ((List<?>) arguments[0]).forEach(change -> buffered.add((RaftStorage.Change) change));
-                if (!buffered.stream().allMatch(RaftStorage.Entry.class::isInstance)) {
+                ((List<?>) arguments[0]).forEach(change -> buffered.add((StorageChange) change));
+                if (!buffered.stream().allMatch(StorageChange.Entry.class::isInstance)) {
                     real.write(buffered);
                     buffered.clear();
                 }

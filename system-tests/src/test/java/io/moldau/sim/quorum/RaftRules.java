@@ -1,7 +1,7 @@
 package io.moldau.sim.quorum;
 
 import io.moldau.controller.store.raft.Member;
-import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.sim.check.BrokenRuleError;
 import io.moldau.sim.check.Rule;
 import java.nio.ByteBuffer;
@@ -67,15 +67,15 @@ final class RaftRules {
     }
 
     /** The log after a change, in a storage whose snapshot has this index. */
-    LogPrefix change(LogPrefix log, long snapshotIndex, RaftStorage.Change change) {
-        if (change instanceof RaftStorage.Entry entry) {
+    LogPrefix change(LogPrefix log, long snapshotIndex, StorageChange change) {
+        if (change instanceof StorageChange.Entry entry) {
             LogPrefix next = entries.computeIfAbsent(new EntryId(entry.index(), entry.term()), id -> log.append(entry));
             if (!next.consistsOf(log, entry)) {
                 note(Rule.LOG_MATCHING.broken(next, "here it follows " + log));
             }
             return next;
         }
-        if (change instanceof RaftStorage.Snapshot snapshot) {
+        if (change instanceof StorageChange.Snapshot snapshot) {
             List<ByteBuffer> content = Stream.concat(Stream.of(snapshot.members()), snapshot.chunks().stream())
                     .map(ByteBuffer::wrap)
                     .toList();
@@ -83,7 +83,7 @@ final class RaftRules {
             LogPrefix replaced = Objects.requireNonNull(entries.get(new EntryId(snapshot.index(), snapshot.term())));
             return log.startsWith(replaced) ? log : replaced;
         }
-        return change instanceof RaftStorage.Truncation truncation
+        return change instanceof StorageChange.Truncation truncation
                 ? log.upTo(Math.max(truncation.fromIndex() - 1, snapshotIndex))
                 : log;
     }

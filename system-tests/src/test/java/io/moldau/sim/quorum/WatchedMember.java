@@ -10,6 +10,7 @@ import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.microraft.EngineBytes;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
+import io.moldau.protocol.message.quorum.StorageChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -126,20 +127,20 @@ final class WatchedMember {
         }
 
         @Override
-        public void write(List<? extends RaftStorage.Change> changes) throws IOException {
+        public void write(List<? extends StorageChange> changes) throws IOException {
             // The rules learn of the entries first: a write that fails may still reach the disk.
             LogPrefix next = log;
-            for (RaftStorage.Change change : changes) {
+            for (StorageChange change : changes) {
                 next = after(next, change);
             }
             real.write(changes);
             log = next;
-            changes.forEach(change -> term = change instanceof RaftStorage.Vote vote ? vote.term() : term);
+            changes.forEach(change -> term = change instanceof StorageChange.Vote vote ? vote.term() : term);
             reportDurable();
         }
 
         @Override
-        public Optional<String> replace(List<? extends RaftStorage.Change> changes) throws IOException {
+        public Optional<String> replace(List<? extends StorageChange> changes) throws IOException {
             Optional<String> kept = real.replace(changes);
             node.onLogSetAside();
             engine = null;
@@ -149,8 +150,8 @@ final class WatchedMember {
             return kept;
         }
 
-        private LogPrefix after(LogPrefix before, RaftStorage.Change change) {
-            snapshotIndex = change instanceof RaftStorage.Snapshot snapshot ? snapshot.index() : snapshotIndex;
+        private LogPrefix after(LogPrefix before, StorageChange change) {
+            snapshotIndex = change instanceof StorageChange.Snapshot snapshot ? snapshot.index() : snapshotIndex;
             return rules.change(before, snapshotIndex, change);
         }
 

@@ -3,7 +3,12 @@ package io.moldau.broker.control.quorum;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.StorageChange;
+import io.moldau.protocol.wire.InvalidFrameException;
+import io.moldau.protocol.wire.WireReader;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -44,8 +49,8 @@ public final class QuorumLog implements RaftStorage {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLog.class);
     private static final String TEMPORARY_NAME = NAME + WholeFile.TEMPORARY;
 
-    /** "MQL" and the version of the format. */
-    private static final int FORMAT = 0x4d514c01;
+    /** "MQL"; the last byte is the version of the changes' schema. */
+    private static final int FORMAT = 0x4d514c00;
 
     private static final int FRAME_HEADER_BYTES = 2 * Integer.BYTES;
     private static final int RECOVERY_POINT_POSITION = Integer.BYTES;
@@ -122,7 +127,7 @@ public final class QuorumLog implements RaftStorage {
 
     /** Needs no {@link #open}, so it replaces a damaged file, too. */
     @Override
-    public Optional<String> replace(List<? extends Change> changes) throws IOException {
+    public Optional<String> replace(List<? extends StorageChange> changes) throws IOException {
         close();
         Optional<String> kept = disk.exists(NAME) ? Optional.of(keepCopy()) : Optional.empty();
         state = new QuorumLogState();
@@ -150,17 +155,17 @@ public final class QuorumLog implements RaftStorage {
     }
 
     @Override
-    public void write(List<? extends Change> changes) throws IOException {
+    public void write(List<? extends StorageChange> changes) throws IOException {
         DiskFile open = file;
         if (open == null) {
             throw new IOException(this + " is closed, or an earlier write has failed");
         }
         try {
             changes.forEach(state::apply);
-            if (changes.stream().anyMatch(Snapshot.class::isInstance)) {
+            if (changes.stream().anyMatch(StorageChange.Snapshot.class::isInstance)) {
                 replaceFile();
             } else if (!changes.isEmpty()) {
-                endPosition = writeFrame(open, endPosition, ChangeCodec.encode(changes));
+                endPosition = writeFrame(open, endPosition, Codec.join(changes));
                 open.force();
                 writeRecoveryPoint(open);
             }
@@ -186,7 +191,8 @@ public final class QuorumLog implements RaftStorage {
 
     private void recover(DiskFile from) throws IOException {
         long size = from.size();
-        if (size < CHANGES_POSITION || read(from, 0, Integer.BYTES).getInt() != FORMAT) {
+        int version = size < CHANGES_POSITION ? 0 : read(from, 0, Integer.BYTES).getInt() - FORMAT;
+        if (version < 1 || version > Codec.MAX_VERSION) {
             throw new IOException(this + " is damaged at its start, or has the format of a later version");
         }
         long position = CHANGES_POSITION;
@@ -194,9 +200,7 @@ public final class QuorumLog implements RaftStorage {
                 changes != null;
                 changes = readFrame(from, position, size)) {
             position += FRAME_HEADER_BYTES + changes.remaining();
-            while (changes.hasRemaining()) {
-                state.apply(ChangeCodec.read(changes));
-            }
+            apply(new WireReader(Unpooled.wrappedBuffer(changes)), version);
         }
         // Without a recovery point nothing shows that an invalid frame was never acknowledged.
         ByteBuffer stored = readFrame(from, RECOVERY_POINT_POSITION, CHANGES_POSITION);
@@ -213,12 +217,22 @@ public final class QuorumLog implements RaftStorage {
         }
     }
 
+    private void apply(WireReader changes, int version) throws IOException {
+        try {
+            while (changes.remaining() > 0) {
+                state.apply(StorageChange.read(changes, version));
+            }
+        } catch (InvalidFrameException e) {
+            throw new IOException(this + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     private void replaceFile() throws IOException {
         close();
         disk.delete(TEMPORARY_NAME);
         try (DiskFile next = disk.open(TEMPORARY_NAME, Disk.Access.WRITE)) {
-            next.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, FORMAT), 0);
-            endPosition = writeFrame(next, CHANGES_POSITION, ChangeCodec.encode(state.asChanges()));
+            next.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, FORMAT + Codec.VERSION), 0);
+            endPosition = writeFrame(next, CHANGES_POSITION, Codec.join(state.asChanges()));
             writeRecoveryPoint(next);
             next.force();
         }

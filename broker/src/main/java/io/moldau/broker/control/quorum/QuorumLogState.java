@@ -1,12 +1,13 @@
 package io.moldau.broker.control.quorum;
 
-import io.moldau.controller.store.raft.RaftStorage.Change;
-import io.moldau.controller.store.raft.RaftStorage.Entry;
-import io.moldau.controller.store.raft.RaftStorage.Identity;
-import io.moldau.controller.store.raft.RaftStorage.Snapshot;
+import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.RaftStorage.Stored;
-import io.moldau.controller.store.raft.RaftStorage.Truncation;
-import io.moldau.controller.store.raft.RaftStorage.Vote;
+import io.moldau.protocol.message.quorum.StorageChange;
+import io.moldau.protocol.message.quorum.StorageChange.Entry;
+import io.moldau.protocol.message.quorum.StorageChange.Identity;
+import io.moldau.protocol.message.quorum.StorageChange.Snapshot;
+import io.moldau.protocol.message.quorum.StorageChange.Truncation;
+import io.moldau.protocol.message.quorum.StorageChange.Vote;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** The result of the changes in a {@link QuorumLog}. Snapshots bound it. */
 final class QuorumLogState {
     private Identity identity = new Identity(new byte[0]);
-    private Vote vote = new Vote(0, Vote.NOBODY);
+    private Vote vote = new Vote(0, RaftStorage.NOBODY);
     private @Nullable Snapshot snapshot;
 
     /** The entries after the snapshot, without a gap. */
     private final List<Entry> entries = new ArrayList<>();
 
-    void apply(Change change) {
+    void apply(StorageChange change) {
         if (change instanceof Identity next) {
             identity = next;
         } else if (change instanceof Vote next) {
@@ -40,8 +41,8 @@ final class QuorumLogState {
     }
 
     /** The fewest changes that lead to this state. */
-    List<Change> asChanges() {
-        List<Change> changes = new ArrayList<>(List.of(identity, vote));
+    List<StorageChange> asChanges() {
+        List<StorageChange> changes = new ArrayList<>(List.of(identity, vote));
         if (snapshot != null) {
             changes.add(snapshot);
         }

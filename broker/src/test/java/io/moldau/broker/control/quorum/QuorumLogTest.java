@@ -8,23 +8,29 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.disk.WritesLostException;
 import io.moldau.broker.log.file.FileDisk;
-import io.moldau.controller.store.raft.RaftStorage.Change;
-import io.moldau.controller.store.raft.RaftStorage.Entry;
-import io.moldau.controller.store.raft.RaftStorage.Identity;
-import io.moldau.controller.store.raft.RaftStorage.Snapshot;
+import io.moldau.controller.store.raft.QuorumImage;
 import io.moldau.controller.store.raft.RaftStorage.Stored;
-import io.moldau.controller.store.raft.RaftStorage.Truncation;
-import io.moldau.controller.store.raft.RaftStorage.Vote;
+import io.moldau.protocol.message.quorum.StorageChange;
+import io.moldau.protocol.message.quorum.StorageChange.Entry;
+import io.moldau.protocol.message.quorum.StorageChange.Identity;
+import io.moldau.protocol.message.quorum.StorageChange.Snapshot;
+import io.moldau.protocol.message.quorum.StorageChange.Truncation;
+import io.moldau.protocol.message.quorum.StorageChange.Vote;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class QuorumLogTest {
-    private static final List<List<Change>> WRITES = List.of(
+    private static final List<List<StorageChange>> WRITES = List.of(
             List.of(new Identity(bytes("me")), new Vote(1, 2)),
             List.of(entry(1, 1), entry(2, 1), entry(3, 1)),
             List.of(snapshot(1, 1)),
@@ -50,6 +56,44 @@ class QuorumLogTest {
         write(files, WRITES);
         assertThat(restored(files)).isEqualTo(LAST_STATE);
         assertThat(files.list("")).containsExactly(QuorumLog.NAME);
+    }
+
+    /** Of the leader of two voters, with a snapshot, and after it changes of the members and of the tree. */
+    @Test
+    void opensTheFileOfTheFirstReleaseAndWritesItAsThatDoes() throws Exception {
+        try (InputStream released = getClass().getResourceAsStream("quorum-98dde87f.log")) {
+            disk.put(QuorumLog.NAME, released.readAllBytes());
+        }
+
+        QuorumImage image = QuorumFiles.read(List.of(disk)).orElseThrow();
+        assertThat(image.clusterId()).contains("WNmw-g1ukRT_9oDwXedW8A");
+        assertThat(image.lastIndex()).isEqualTo(23);
+        assertThat(image.voters()).hasToString("[1@127.0.0.1:25501, 2@127.0.0.1:25502]");
+        assertThat(image.nodes()).containsKeys("/brokers/topics/a", "/brokers/topics/last/partitions/0/state");
+
+        write(disk, List.of());
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(disk.bytes(QuorumLog.NAME));
+        assertThat(digest)
+                .as("the file after 98dde87f has opened it")
+                .asHexString()
+                .isEqualToIgnoringCase("06e4cf45368c827f9d82f5fc258039eb7e6850ccbd53b2e1cd0cb2f4a1a9ca0d");
+    }
+
+    @Test
+    void readsVersion2WithoutItsUnknownFieldsAndRefusesWhatItDoesNotKnow() throws IOException {
+        String vote = "02" + "00000004" + "00000003";
+        String unknownTag = "01" + "07" + "02" + "abcd";
+        putFile(2, vote + unknownTag);
+        assertThat(restored(disk)).isEqualTo(" 4/3 - []");
+        assertThat(disk.bytes(QuorumLog.NAME)).startsWith('M', 'Q', 'L', 1);
+
+        putFile(3, vote + unknownTag);
+        assertThatThrownBy(() -> restored(disk)).hasMessageContaining("the format of a later version");
+
+        putFile(1, vote + "09");
+        assertThatThrownBy(() -> restored(disk))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("unknown StorageChange 9");
     }
 
     @Test
@@ -144,6 +188,23 @@ class QuorumLogTest {
                 .hasMessage("the next entry has index 1, not 2");
     }
 
+    /** One frame of changes, after an empty recovery point. */
+    private void putFile(int version, String changesInHex) {
+        int position = 20;
+        byte[] changes = HexFormat.of().parseHex(changesInHex);
+        var crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, position));
+        crc.update(changes);
+        ByteBuffer file = ByteBuffer.allocate(position + 8 + changes.length)
+                .put(bytes("MQL"))
+                .put((byte) version);
+        file.position(position)
+                .putInt(changes.length)
+                .putInt((int) crc.getValue())
+                .put(changes);
+        disk.put(QuorumLog.NAME, file.array());
+    }
+
     /** Leaves the first write in the page cache, and returns the size of the file before it. */
     private int writeWithoutForce() throws IOException {
         try (var log = new QuorumLog(disk)) {
@@ -158,11 +219,11 @@ class QuorumLogTest {
     }
 
     /** Returns how many of the writes were completed. */
-    private static int write(Disk to, List<List<Change>> writes) {
+    private static int write(Disk to, List<List<StorageChange>> writes) {
         int completed = 0;
         try (var log = new QuorumLog(to)) {
             log.open();
-            for (List<Change> changes : writes) {
+            for (List<StorageChange> changes : writes) {
                 log.write(changes);
                 completed++;
             }

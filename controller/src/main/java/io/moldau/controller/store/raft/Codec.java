@@ -2,6 +2,7 @@ package io.moldau.controller.store.raft;
 
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.wire.InvalidFrameException;
+import io.moldau.protocol.wire.Message;
 import io.moldau.protocol.wire.WireReader;
 import io.moldau.protocol.wire.WireWriter;
 import io.netty.buffer.ByteBuf;
@@ -9,57 +10,61 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The encoding of what the quorum stores and sends: a format version, then fields in the protocol's types. */
+/** The bytes of what the quorum stores and sends: the version of the schema minus one, then generated records. */
 public final class Codec {
-    private static final byte VERSION = 0;
-    private static final int INITIAL_BYTES = 256;
+    /** The version that brokers write. The first release reads no other. */
+    public static final int VERSION = 1;
+
+    /** The highest version that brokers read. They skip its unknown tagged fields. */
+    public static final int MAX_VERSION = 2;
+
     private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
 
     private Codec() {}
 
-    public static byte[] encode(Consumer<WireWriter> fields) {
-        WireWriter out = new WireWriter(HEAP, INITIAL_BYTES);
-        out.writeInt8(VERSION);
-        fields.accept(out);
-        byte[] bytes = new byte[out.size()];
+    public static byte[] encode(Message message) {
+        return encode(List.of(message));
+    }
+
+    static byte[] encode(List<? extends Message> messages) {
+        return join(messages, (byte) (VERSION - 1));
+    }
+
+    /** The prefix, then the messages in {@link #VERSION}, without their number. */
+    public static byte[] join(List<? extends Message> messages, byte... prefix) {
+        byte[] bytes = new byte
+                [prefix.length
+                        + messages.stream().mapToInt(each -> each.size(VERSION)).sum()];
+        WireWriter out = new WireWriter(HEAP, bytes.length);
+        out.copy(Unpooled.wrappedBuffer(prefix));
+        messages.forEach(message -> message.write(out, VERSION));
         ((ByteBuf) out.parts().get(0)).readBytes(bytes).release();
         return bytes;
     }
 
     /** The inverse of {@link #encode}; throws {@link InvalidFrameException} for other bytes. */
-    public static <T> T decode(byte[] bytes, Function<WireReader, T> fields) {
+    public static <T> T decode(byte[] bytes, BiFunction<WireReader, Integer, T> read) {
         WireReader in = new WireReader(Unpooled.wrappedBuffer(bytes));
-        byte version = in.readInt8();
-        if (version != VERSION) {
-            throw unknown("format version", version);
-        }
-        T value = fields.apply(in);
+        int version = in.readInt8() + 1;
+        require(version >= VERSION && version <= MAX_VERSION, "an unknown version of the format");
+        T value = read.apply(in, version);
         in.expectEnd();
         return value;
     }
 
-    public static byte[] bytes(WireReader in) {
-        return in.readBytes(in.readInt32());
+    public static <F, T> List<T> map(List<F> list, Function<F, T> convert) {
+        return list.stream().map(convert).toList();
     }
 
-    static String string(WireReader in) {
-        return in.readString(in.readCompactLength());
-    }
-
-    public static <T> List<T> list(WireReader in, Function<WireReader, T> element) {
-        return in.readList(in.readInt32(), 1, 0, element);
-    }
-
-    /** Reads a constant that is written as its name. */
-    public static <E extends Enum<E>> E constant(WireReader in, Class<E> type) {
-        String name = string(in);
+    /** The constant that a field names; throws {@link InvalidFrameException} if there is none. */
+    public static <E extends Enum<E>> E constant(String name, Class<E> type) {
         try {
             return Enum.valueOf(type, name);
         } catch (IllegalArgumentException e) {
-            throw unknown(type.getSimpleName(), LogSafe.safe(name));
+            throw new InvalidFrameException("unknown " + type.getSimpleName() + " " + LogSafe.safe(name));
         }
     }
 
@@ -68,9 +73,5 @@ public final class Codec {
         if (!condition) {
             throw new InvalidFrameException(violation);
         }
-    }
-
-    public static InvalidFrameException unknown(String what, Object value) {
-        return new InvalidFrameException("unknown " + what + " " + value);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ final class Formation {
         boolean allBlank = configured.stream()
                 .map(this::heard)
                 .allMatch(heard ->
-                        heard.size() == 1 && heard.get(0).announced().first().equals(Members.NONE));
+                        heard.size() == 1 && heard.get(0).announced().first().equals(Members.NONE.data()));
         if (allBlank && !refusing) {
             refusing = true;
             context.loop()
@@ -95,7 +96,7 @@ final class Formation {
             return Optional.of(heard.stream().map(Peers.Peer::member).toList() + " have the same broker.id");
         }
         QuorumMessage.Announce announced = heard.get(0).announced();
-        if (!announced.first().equals(Members.NONE)) {
+        if (!announced.first().equals(Members.NONE.data())) {
             return Optional.of("voter " + id + " is in a quorum already");
         } else if (announced.configuredVoters().isEmpty()) {
             return Optional.of(

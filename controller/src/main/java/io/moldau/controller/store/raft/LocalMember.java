@@ -1,5 +1,6 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.runtime.Lifetime;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +113,7 @@ final class LocalMember {
         durable = null;
         latest = next;
         replacements++;
-        storage.replace(List.of(new RaftStorage.Identity(next.encode())), lifetime.bind(kept -> {
+        storage.replace(List.of(new StorageChange.Identity(next.encode())), lifetime.bind(kept -> {
             LOG.warn("quorum.log {}; it is kept as {}", reason, kept.orElse("nothing"));
             adopt(next, null);
         }));
@@ -154,7 +155,7 @@ final class LocalMember {
         boolean joins = next.holdsLog() && !latest.holdsLog();
         latest = next;
         int before = replacements;
-        storage.write(List.of(new RaftStorage.Identity(next.encode())), lifetime.bind(() -> {
+        storage.write(List.of(new StorageChange.Identity(next.encode())), lifetime.bind(() -> {
             if (!joins && replacements == before) {
                 adopt(next, null);
             }

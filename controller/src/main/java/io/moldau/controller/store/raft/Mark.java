@@ -1,7 +1,6 @@
 package io.moldau.controller.store.raft;
 
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.StorageChange;
 
 /**
  * How far the storage of a member has come. It never goes back, because a leader replaces no entry of its own term. So
@@ -18,27 +17,18 @@ record Mark(int term, long index) {
         if (stored.snapshot() != null) {
             mark = mark.after(stored.snapshot());
         }
-        for (RaftStorage.Entry entry : stored.entries()) {
+        for (StorageChange.Entry entry : stored.entries()) {
             mark = mark.after(entry);
         }
         return mark;
     }
 
-    static Mark read(WireReader in) {
-        return new Mark(in.readInt32(), in.readInt64());
-    }
-
-    void write(WireWriter out) {
-        out.writeInt32(term);
-        out.writeInt64(index);
-    }
-
-    Mark after(RaftStorage.Change change) {
-        if (change instanceof RaftStorage.Vote vote) {
+    Mark after(StorageChange change) {
+        if (change instanceof StorageChange.Vote vote) {
             return max(new Mark(vote.term(), 0));
-        } else if (change instanceof RaftStorage.Entry entry && entry.term() == term) {
+        } else if (change instanceof StorageChange.Entry entry && entry.term() == term) {
             return max(new Mark(term, entry.index()));
-        } else if (change instanceof RaftStorage.Snapshot snapshot && snapshot.term() == term) {
+        } else if (change instanceof StorageChange.Snapshot snapshot && snapshot.term() == term) {
             return max(new Mark(term, snapshot.index()));
         }
         return this;

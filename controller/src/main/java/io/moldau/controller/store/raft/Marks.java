@@ -1,5 +1,7 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.MarkData;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.wire.Uuid;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +41,8 @@ final class Marks {
 
     QuorumMessage.KnownMarks of(Members members) {
         return new QuorumMessage.KnownMarks(members.all().stream()
-                .map(member -> Map.entry(member.directoryId(), of(member.directoryId())))
+                .map(Member::directoryId)
+                .map(id -> new MarkData(id, of(id).term(), of(id).index()))
                 .toList());
     }
 

@@ -1,9 +1,8 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
+import io.moldau.protocol.message.quorum.MemberData;
 import io.moldau.protocol.wire.Uuid;
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,20 +15,17 @@ public record Member(int id, Uuid directoryId, HostPort address) {
     /** The limit of a name in the DNS. */
     private static final int MAX_HOST_LENGTH = 255;
 
-    public static Member read(WireReader in) {
-        Member member = new Member(in.readInt32(), in.readUuid(), new HostPort(Codec.string(in), in.readUint16()));
-        String host = member.address.host();
-        Codec.require(member.id >= 0, "a negative broker id");
+    /** Throws an {@code InvalidFrameException} for what no broker can be. */
+    public static Member of(MemberData data) {
+        String host = data.host();
+        Codec.require(data.id() >= 0, "a negative broker id");
         Codec.require(
                 host.length() <= MAX_HOST_LENGTH && host.chars().noneMatch(Character::isISOControl), "an invalid host");
-        return member;
+        return new Member(data.id(), data.directoryId(), new HostPort(host, data.port()));
     }
 
-    public void write(WireWriter out) {
-        out.writeInt32(id);
-        out.writeUuid(directoryId);
-        out.writeCompactString(address.host());
-        out.writeUint16(address.port());
+    public MemberData data() {
+        return new MemberData(id, directoryId, address.host(), address.port());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.moldau.controller.store.raft;
 
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.MembersData;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,16 +14,16 @@ public record Members(long index, List<Member> voters, List<Member> learners) {
     /** Of a quorum that is not known yet. */
     static final Members NONE = new Members(-1, List.of(), List.of());
 
-    public static Members read(WireReader in) {
-        Members members = new Members(in.readInt64(), Codec.list(in, Member::read), Codec.list(in, Member::read));
+    /** Throws an {@code InvalidFrameException} for what no quorum can have. */
+    public static Members of(MembersData data) {
+        Members members =
+                new Members(data.index(), Codec.map(data.voters(), Member::of), Codec.map(data.learners(), Member::of));
         Codec.require(members.equals(NONE) || (members.index >= 0 && !members.voters.isEmpty()), "no voters");
         return members;
     }
 
-    public void write(WireWriter out) {
-        out.writeInt64(index);
-        out.writeList(voters, Member::write);
-        out.writeList(learners, Member::write);
+    public MembersData data() {
+        return new MembersData(index, Codec.map(voters, Member::data), Codec.map(learners, Member::data));
     }
 
     /** The voters, then the learners. */

@@ -1,5 +1,6 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.MembershipData;
 import io.moldau.protocol.wire.Uuid;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -18,15 +19,12 @@ record Membership(Uuid directoryId, Members first, Members members) {
     }
 
     static Membership decode(byte[] bytes) {
-        return Codec.decode(bytes, in -> new Membership(in.readUuid(), Members.read(in), Members.read(in)));
+        MembershipData data = Codec.decode(bytes, MembershipData::read);
+        return new Membership(data.directoryId(), Members.of(data.first()), Members.of(data.members()));
     }
 
     byte[] encode() {
-        return Codec.encode(out -> {
-            out.writeUuid(directoryId);
-            first.write(out);
-            members.write(out);
-        });
+        return Codec.encode(new MembershipData(directoryId, first.data(), members.data()));
     }
 
     boolean isBlank() {

@@ -1,5 +1,6 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import java.util.function.Consumer;
 
 /** Keeps the state current on a broker without the Raft log: fetches committed commands from the leader (KIP-595). */

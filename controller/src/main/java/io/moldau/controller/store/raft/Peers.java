@@ -1,6 +1,7 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,6 +3,7 @@ package io.moldau.controller.store.raft;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.wire.InvalidFrameException;
 import io.moldau.protocol.wire.Uuid;
@@ -150,7 +151,7 @@ public final class Quorum {
     }
 
     private boolean mayJoin(Envelope envelope, QuorumMessage.Announce announce) {
-        return announce.first().voters().contains(local.self())
+        return Members.of(announce.first()).voters().contains(local.self())
                 || strangers.isConfigured(envelope.from(), envelope.quorumId(), true);
     }
 
@@ -177,7 +178,7 @@ public final class Quorum {
         leading = null;
         leader = null;
         peers.clear();
-        local.giveWay(recovered.first(), recovered.members());
+        local.giveWay(Members.of(recovered.first()), Members.of(recovered.members()));
         store.onReplaced();
     }
 
@@ -188,7 +189,7 @@ public final class Quorum {
     }
 
     private void onMarks(QuorumMessage.KnownMarks known) {
-        known.marks().forEach(mark -> marks.raise(mark.getKey(), mark.getValue()));
+        known.marks().forEach(mark -> marks.raise(mark.directoryId(), new Mark(mark.term(), mark.index())));
         if (local.mark().isBelow(marks.of(local.membership().directoryId()))) {
             leading = null;
             leader = null;
@@ -237,7 +238,7 @@ public final class Quorum {
         peers.onAnnounce(from, announce);
         strangers.onPeer(from);
         marks.onAnnounce(from);
-        local.learn(announce.first(), announce.members());
+        local.learn(Members.of(announce.first()), Members.of(announce.members()));
         if (announce.wantsReply()) {
             announceTo(from.address(), false);
         }
@@ -264,8 +265,8 @@ public final class Quorum {
         Membership own = local.membership();
         int heardTerm = leader == null ? 0 : leader.term();
         return new QuorumMessage.Announce(
-                own.first(),
-                own.members(),
+                own.first().data(),
+                own.members().data(),
                 leading == null ? heardTerm : leading.term(),
                 leading != null,
                 wantsReply,
@@ -289,8 +290,7 @@ public final class Quorum {
         }
         if (leading != null) {
             peers.all().forEach(peer -> addresses.add(peer.member().address()));
-            state.sessions()
-                    .forEach(session -> addresses.add(session.opened().owner().address()));
+            state.sessions().forEach(session -> addresses.add(session.owner().address()));
         }
         // Those that hold the log announce themselves to each other anyway.
         boolean wantsReply = leader == null || asksVoters || local.engine().isEmpty();

@@ -1,6 +1,9 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.config.HostPort;
+import io.moldau.protocol.message.quorum.Applied;
+import io.moldau.protocol.message.quorum.Command;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,12 +83,14 @@ final class QuorumLeader {
             feedObservers();
         } else if (message instanceof QuorumMessage.Describe describe) {
             consensus.read(() -> send.accept(
-                    from.address(), new QuorumMessage.Description(describe.nonce(), consensus.members(), status())));
+                    from.address(),
+                    new QuorumMessage.Description(
+                            describe.nonce(), consensus.members().data(), status().data())));
         } else if (message instanceof QuorumMessage.ChangeMembers change
                 && change.membersIndex() == consensus.members().index()
                 && !mayBeRemoved(change)
-                && !consensus.members().voters().equals(List.of(change.member()))) {
-            consensus.change(change.change(), change.member());
+                && !consensus.members().voters().equals(List.of(Member.of(change.member())))) {
+            consensus.change(Consensus.Change.valueOf(change.change()), Member.of(change.member()));
         }
     }
 
@@ -93,8 +98,8 @@ final class QuorumLeader {
      * An observer that does not know the latest members may have missed its own removal, and must not return as it is.
      */
     private boolean mayBeRemoved(QuorumMessage.ChangeMembers change) {
-        return change.change() == Consensus.Change.ADD_LEARNER
-                && peers.find(change.member())
+        return Consensus.Change.valueOf(change.change()) == Consensus.Change.ADD_LEARNER
+                && peers.find(Member.of(change.member()))
                         .filter(peer -> peer.announced().members().index() == change.membersIndex())
                         .isEmpty();
     }
@@ -114,8 +119,9 @@ final class QuorumLeader {
         endSessions(
                 "its address has a newer session",
                 session -> session.id() < heartbeat.sessionId()
-                        && session.opened().owner().address().equals(from.address()));
-        consensus.read(() -> send.accept(from.address(), new QuorumMessage.ReadIndex(heartbeat, state.index())));
+                        && session.owner().address().equals(from.address()));
+        consensus.read(() -> send.accept(
+                from.address(), new QuorumMessage.ReadIndex(heartbeat.sessionId(), heartbeat.round(), state.index())));
     }
 
     void tick() {
@@ -134,17 +140,13 @@ final class QuorumLeader {
     void endSessionsOfDeadBrokers() {
         endSessions(
                 "it refuses connections",
-                session -> peers.refuses(session.opened().owner().address()));
+                session -> peers.refuses(session.owner().address()));
     }
 
     private void endSessions(String reason, Predicate<StoreState.Session> isOver) {
         for (StoreState.Session session : state.sessions()) {
             if (isOver.test(session) && !proposed.contains(new Command.Close(session.id()))) {
-                LOG.info(
-                        "ends session {} of broker {}: {}",
-                        session.id(),
-                        session.opened().owner(),
-                        reason);
+                LOG.info("ends session {} of broker {}: {}", session.id(), session.owner(), reason);
                 propose(new Command.Close(session.id()));
             }
         }
@@ -155,7 +157,7 @@ final class QuorumLeader {
             long index = observed.getOrDefault(observer, 0L);
             if (index < state.index()) {
                 parked.remove(observer);
-                List<StoreState.Applied> entries = state.since(index);
+                List<Applied> entries = state.since(index);
                 send.accept(
                         observer.address(),
                         entries.isEmpty()

@@ -1,7 +1,7 @@
 package io.moldau.controller.store.raft;
 
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.ProgressData;
+import io.moldau.protocol.message.quorum.StatusData;
 import java.util.List;
 
 /**
@@ -16,31 +16,26 @@ public record QuorumStatus(int leaderId, int term, long commitIndex, List<Progre
      * @param silentMs since the leader last heard of it; −1 if it has not lately
      */
     public record Progress(Member member, long matchIndex, long silentMs) {
-        static Progress read(WireReader in) {
-            return new Progress(Member.read(in), in.readInt64(), in.readInt64());
+        private static Progress of(ProgressData data) {
+            return new Progress(Member.of(data.member()), data.matchIndex(), data.silentMs());
         }
 
-        void write(WireWriter out) {
-            member.write(out);
-            out.writeInt64(matchIndex);
-            out.writeInt64(silentMs);
+        private ProgressData data() {
+            return new ProgressData(member.data(), matchIndex, silentMs);
         }
     }
 
-    static QuorumStatus read(WireReader in) {
+    static QuorumStatus of(StatusData data) {
         return new QuorumStatus(
-                in.readInt32(),
-                in.readInt32(),
-                in.readInt64(),
-                Codec.list(in, Progress::read),
-                Codec.list(in, Progress::read));
+                data.leaderId(),
+                data.term(),
+                data.commitIndex(),
+                Codec.map(data.voters(), Progress::of),
+                Codec.map(data.observers(), Progress::of));
     }
 
-    void write(WireWriter out) {
-        out.writeInt32(leaderId);
-        out.writeInt32(term);
-        out.writeInt64(commitIndex);
-        out.writeList(voters, Progress::write);
-        out.writeList(observers, Progress::write);
+    StatusData data() {
+        return new StatusData(
+                leaderId, term, commitIndex, Codec.map(voters, Progress::data), Codec.map(observers, Progress::data));
     }
 }

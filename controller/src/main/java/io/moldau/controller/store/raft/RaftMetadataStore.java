@@ -7,6 +7,8 @@ import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
+import io.moldau.protocol.message.quorum.Command;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +57,7 @@ final class RaftMetadataStore implements MetadataStore {
     private void open() {
         // A session outlasts a change of the directory id.
         Member owner = new Member(context.brokerId(), Uuid.ZERO, context.address());
-        opening = new Command.Open(owner, context.random().nextLong(), context.sessionTimeoutMs());
+        opening = new Command.Open(owner.data(), context.random().nextLong(), context.sessionTimeoutMs());
         resend();
     }
 

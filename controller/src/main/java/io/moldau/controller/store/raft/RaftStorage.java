@@ -1,5 +1,9 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.StorageChange;
+import io.moldau.protocol.message.quorum.StorageChange.Entry;
+import io.moldau.protocol.message.quorum.StorageChange.Snapshot;
+import io.moldau.protocol.message.quorum.StorageChange.Vote;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -11,31 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every method blocks. One thread at a time calls them. Arrays are shared and must not be changed.
  */
-@SuppressWarnings("ArrayRecordComponent") // changes are carried, never compared
 public interface RaftStorage extends Closeable {
 
-    /** One change of what is stored. */
-    sealed interface Change {}
-
-    /** Replaces what the engine remembers about this member and the first members of its quorum. */
-    record Identity(byte[] data) implements Change {}
-
-    /** Replaces the current term, and the member that got the vote of that term or {@link #NOBODY}. */
-    record Vote(int term, int votedFor) implements Change {
-        public static final int NOBODY = -1;
-    }
-
-    /** Appends an entry. Its index follows that of the last entry or, without one, of the snapshot; the first is 1. */
-    record Entry(long index, int term, byte[] data) implements Change {}
-
-    /** Removes the entries from an index on. The snapshot stays. */
-    record Truncation(long fromIndex) implements Change {}
-
-    /**
-     * Replaces the snapshot and the entries up to {@code index}. Later entries stay only if the log has the entry with
-     * this index and term (Raft, Figure 13).
-     */
-    record Snapshot(long index, int term, byte[] members, List<byte[]> chunks) implements Change {}
+    /** In a {@link Vote}: no member has got it. */
+    int NOBODY = -1;
 
     /**
      * The result of all changes so far.
@@ -43,6 +26,7 @@ public interface RaftStorage extends Closeable {
      * @param identity empty for a new member
      * @param entries those after the snapshot, in order
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Stored(byte[] identity, Vote vote, @Nullable Snapshot snapshot, List<Entry> entries) {}
 
     /**
@@ -58,12 +42,12 @@ public interface RaftStorage extends Closeable {
      * @throws IOException if this write or an earlier one has failed: the member must stop
      * @throws IllegalArgumentException if an index does not fit the log
      */
-    void write(List<? extends Change> changes) throws IOException;
+    void write(List<? extends StorageChange> changes) throws IOException;
 
     /**
      * Replaces all that is stored by the result of the changes, atomically, and keeps a copy of it for the operator.
      *
      * @return the name of that copy; empty if nothing was stored
      */
-    Optional<String> replace(List<? extends Change> changes) throws IOException;
+    Optional<String> replace(List<? extends StorageChange> changes) throws IOException;
 }

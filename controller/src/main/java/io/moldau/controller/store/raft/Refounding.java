@@ -31,7 +31,7 @@ final class Refounding {
         return context.voters().keySet().stream()
                 .filter(id -> peers.all()
                         .noneMatch(peer -> peer.member().id() == id
-                                && peer.announced().first().equals(first)))
+                                && Members.of(peer.announced().first()).equals(first)))
                 .sorted()
                 .toList();
     }

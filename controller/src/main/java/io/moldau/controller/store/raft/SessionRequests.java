@@ -4,6 +4,7 @@ import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -90,7 +91,8 @@ final class SessionRequests {
     }
 
     void onReadIndex(QuorumMessage.ReadIndex answer) {
-        if (heartbeat != null && heartbeat.message.equals(answer.answered())) {
+        if (heartbeat != null
+                && heartbeat.message.equals(new QuorumMessage.Heartbeat(answer.sessionId(), answer.round()))) {
             readIndex = Math.min(readIndex, answer.index());
         }
     }
@@ -137,7 +139,7 @@ final class SessionRequests {
             bytes += write.bytes();
             ops += write.ops().size();
         }
-        commit = send(new QuorumMessage.Propose(new Command.Commit(
+        commit = send(new QuorumMessage.Propose(Commands.commit(
                 id, ++sequence, committing.stream().map(Write::ops).toList())));
     }
 

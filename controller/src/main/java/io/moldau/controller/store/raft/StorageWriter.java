@@ -1,5 +1,6 @@
 package io.moldau.controller.store.raft;
 
+import io.moldau.protocol.message.quorum.StorageChange;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class StorageWriter {
     }
 
     /** See {@link RaftStorage#replace}. */
-    void replace(List<RaftStorage.Change> changes, Consumer<Optional<String>> done) {
+    void replace(List<StorageChange> changes, Consumer<Optional<String>> done) {
         call(() -> Objects.requireNonNull(storage).replace(changes), kept -> {
             mark = Mark.NONE;
             done.accept(kept);
@@ -56,7 +57,7 @@ public final class StorageWriter {
     }
 
     /** Writes all changes or none, and runs {@code durable} after the fsync. */
-    public void write(List<RaftStorage.Change> changes, Runnable durable) {
+    public void write(List<StorageChange> changes, Runnable durable) {
         call(
                 () -> {
                     Objects.requireNonNull(storage).write(changes);

@@ -3,8 +3,13 @@ package io.moldau.controller.store.raft;
 import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.Applied;
+import io.moldau.protocol.message.quorum.Command;
+import io.moldau.protocol.message.quorum.OutcomeData;
+import io.moldau.protocol.message.quorum.ResultData;
+import io.moldau.protocol.message.quorum.SessionData;
+import io.moldau.protocol.message.quorum.SnapshotHeader;
+import io.moldau.protocol.message.quorum.TimedCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,64 +30,39 @@ final class StoreState implements Consensus.StateMachine {
      * @param outcomes of that commit; part of the state, because the owner may learn of the commit from a snapshot
      */
     record Session(long id, Command.Open opened, long sequence, List<Outcome<List<OpResult>>> outcomes) {
-        private void write(WireWriter out) {
-            out.writeInt64(id);
-            opened.write(out);
-            out.writeInt64(sequence);
-            out.writeList(outcomes, Session::writeOutcome);
+        Member owner() {
+            return Member.of(opened.owner());
         }
 
-        private static Session read(WireReader in) {
-            long id = in.readInt64();
-            Command opened = Command.read(in);
-            Codec.require(opened instanceof Command.Open, "a session without its beginning");
-            return new Session(id, (Command.Open) opened, in.readInt64(), Codec.list(in, Session::readOutcome));
+        private byte[] encode() {
+            return Codec.encode(new SessionData(id, opened, sequence, Codec.map(outcomes, Session::data)));
         }
 
-        private static void writeOutcome(Outcome<List<OpResult>> outcome, WireWriter out) {
-            out.writeBool(outcome.isDone());
-            if (outcome instanceof Outcome.Refused<?> refused) {
-                out.writeCompactString(refused.reason().name());
-                out.writeCompactString(refused.detail());
-            } else {
-                out.writeList(outcome.value(), (result, each) -> {
-                    each.writeCompactString(result.path());
-                    each.writeInt32(result.version());
-                });
-            }
+        private static Session decode(byte[] bytes) {
+            SessionData data = Codec.decode(bytes, SessionData::read);
+            Codec.require(data.opened() instanceof Command.Open, "a session without its beginning");
+            Commands.check(data.opened());
+            return new Session(
+                    data.id(),
+                    (Command.Open) data.opened(),
+                    data.sequence(),
+                    Codec.map(data.outcomes(), Session::outcome));
         }
 
-        private static Outcome<List<OpResult>> readOutcome(WireReader in) {
-            return in.readBool()
-                    ? Outcome.done(Codec.list(in, each -> new OpResult(Codec.string(each), each.readInt32())))
-                    : Outcome.refused(Codec.constant(in, StoreError.class), Codec.string(in));
-        }
-    }
-
-    /** The first chunk of a snapshot. */
-    private record Header(long index, long czxid, List<Session> sessions) {
-
-        static Header decode(byte[] chunk) {
-            return Codec.decode(
-                    chunk,
-                    in -> new Header(
-                            in.readInt64(),
-                            in.readInt64(),
-                            Codec.list(in, each -> Codec.decode(Codec.bytes(each), Session::read))));
+        private static OutcomeData data(Outcome<List<OpResult>> outcome) {
+            return outcome instanceof Outcome.Refused<?> refused
+                    ? new OutcomeData.Refused(refused.reason().name(), refused.detail())
+                    : new OutcomeData.Done(
+                            Codec.map(outcome.value(), each -> new ResultData(each.path(), each.version())));
         }
 
-        byte[] encode() {
-            return Codec.encode(out -> {
-                out.writeInt64(index);
-                out.writeInt64(czxid);
-                out.writeList(sessions, (session, each) -> each.writeBytes(Codec.encode(session::write)));
-            });
+        private static Outcome<List<OpResult>> outcome(OutcomeData data) {
+            return data instanceof OutcomeData.Refused refused
+                    ? Outcome.refused(Codec.constant(refused.reason(), StoreError.class), refused.detail())
+                    : Outcome.done(Codec.map(
+                            ((OutcomeData.Done) data).results(), each -> new OpResult(each.path(), each.version())));
         }
     }
-
-    /** A committed entry with a command. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Applied(long index, byte[] entry) {}
 
     private final int chunkBytes;
     private final int maxRecent;
@@ -105,14 +85,13 @@ final class StoreState implements Consensus.StateMachine {
 
     /** The entry for a command, with the leader's time: applying it reads no clock. */
     static byte[] entry(Command command, long wallMs) {
-        return Codec.encode(out -> {
-            out.writeInt64(wallMs);
-            command.write(out);
-        });
+        return Codec.encode(new TimedCommand(wallMs, command));
     }
 
-    private static Map.Entry<Long, Command> decode(byte[] entry) {
-        return Codec.decode(entry, in -> Map.entry(in.readInt64(), Command.read(in)));
+    private static TimedCommand decode(byte[] entry) {
+        TimedCommand timed = Codec.decode(entry, TimedCommand::read);
+        Commands.check(timed.command());
+        return timed;
     }
 
     /** Of the last applied command. It goes back when an observer becomes a learner and starts again from the log. */
@@ -144,13 +123,13 @@ final class StoreState implements Consensus.StateMachine {
 
     @Override
     public void apply(long at, byte[] entry) {
-        Map.Entry<Long, Command> timed = decode(entry);
-        if (timed.getValue() instanceof Command.Commit commit) {
-            commit(commit, timed.getKey());
-        } else if (timed.getValue() instanceof Command.Close close) {
+        TimedCommand timed = decode(entry);
+        if (timed.command() instanceof Command.Commit commit) {
+            commit(commit, timed.wallMs());
+        } else if (timed.command() instanceof Command.Close close) {
             sessions.remove(close.sessionId());
             tree.deleteEphemeralNodes(close.sessionId());
-        } else if (timed.getValue() instanceof Command.Open open
+        } else if (timed.command() instanceof Command.Open open
                 && openedBy(open).isEmpty()) {
             sessions.put(at, new Session(at, open, 0, List.of()));
         }
@@ -173,7 +152,7 @@ final class StoreState implements Consensus.StateMachine {
         Session session = sessions.get(commit.sessionId());
         if (session != null && commit.sequence() == session.sequence() + 1) {
             List<Outcome<List<OpResult>>> outcomes = new ArrayList<>();
-            commit.transactions().forEach(ops -> outcomes.add(tree.commit(ops, session.id(), wallMs)));
+            Commands.transactions(commit).forEach(ops -> outcomes.add(tree.commit(ops, session.id(), wallMs)));
             sessions.put(session.id(), new Session(session.id(), session.opened(), commit.sequence(), outcomes));
         }
     }
@@ -185,7 +164,7 @@ final class StoreState implements Consensus.StateMachine {
 
     static List<byte[]> snapshot(long index, Tree tree, List<Session> sessions, int chunkBytes) {
         List<byte[]> chunks = new ArrayList<>();
-        chunks.add(new Header(index, tree.czxid(), sessions).encode());
+        chunks.add(Codec.encode(new SnapshotHeader(index, tree.czxid(), Codec.map(sessions, Session::encode))));
         chunks.addAll(tree.chunks(chunkBytes));
         return chunks;
     }
@@ -193,10 +172,10 @@ final class StoreState implements Consensus.StateMachine {
     @Override
     public void restore(List<byte[]> chunks) {
         clear();
-        Header header = Header.decode(chunks.get(0));
+        SnapshotHeader header = Codec.decode(chunks.get(0), SnapshotHeader::read);
         index = header.index();
         tree = new Tree(watches, header.czxid());
-        header.sessions().forEach(session -> sessions.put(session.id(), session));
+        Codec.map(header.sessions(), Session::decode).forEach(session -> sessions.put(session.id(), session));
         chunks.subList(1, chunks.size()).forEach(tree::load);
     }
 
@@ -208,7 +187,7 @@ final class StoreState implements Consensus.StateMachine {
     @Override
     public void checkChunk(int number, byte[] chunk) {
         if (number == 0) {
-            Header.decode(chunk);
+            Codec.decode(chunk, SnapshotHeader::read).sessions().forEach(Session::decode);
         } else {
             new Tree(new Watches(), 0).load(chunk);
         }

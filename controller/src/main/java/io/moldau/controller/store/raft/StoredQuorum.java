@@ -3,6 +3,7 @@ package io.moldau.controller.store.raft;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class StoredQuorum {
      *
      * @param commands finds the command in an entry, whose format belongs to the engine
      */
-    public StoredQuorum(RaftStorage.Stored stored, Function<RaftStorage.Entry, Optional<byte[]>> commands) {
+    public StoredQuorum(RaftStorage.Stored stored, Function<StorageChange.Entry, Optional<byte[]>> commands) {
         this.membership = stored.identity().length == 0
                 ? new Membership(Uuid.ZERO, Members.NONE, Members.NONE)
                 : Membership.decode(stored.identity());
@@ -40,7 +41,7 @@ public final class StoredQuorum {
             lastIndex = stored.snapshot().index();
             lastTerm = stored.snapshot().term();
         }
-        for (RaftStorage.Entry entry : stored.entries()) {
+        for (StorageChange.Entry entry : stored.entries()) {
             commands.apply(entry).ifPresent(command -> state.apply(entry.index(), command));
             lastIndex = entry.index();
             lastTerm = entry.term();
@@ -66,7 +67,7 @@ public final class StoredQuorum {
      * @param czxidFloor new nodes get a czxid far above this, those of {@code nodes}, and those of this storage
      * @throws IllegalArgumentException if the nodes lack the cluster's id, or a path is invalid
      */
-    public List<RaftStorage.Change> successor(
+    public List<StorageChange> successor(
             int brokerId, HostPort address, Map<String, StoredNode> nodes, long czxidFloor, long nowMs) {
         String clusterId = QuorumImage.clusterIdIn(nodes)
                 .orElseThrow(() -> new IllegalArgumentException("the nodes lack " + StorePaths.CLUSTER_ID));
@@ -77,12 +78,12 @@ public final class StoredQuorum {
                 .reduce(Math.max(czxidFloor, state.tree().czxid()), Math::max);
         Tree tree = state.tree().successor(nodes, czxid + CZXID_GAP, nowMs);
         return List.of(
-                new RaftStorage.Identity(new Membership(quorumId, first, first).encode()),
-                new RaftStorage.Vote(lastTerm + 1, RaftStorage.Vote.NOBODY),
-                new RaftStorage.Snapshot(
+                new StorageChange.Identity(new Membership(quorumId, first, first).encode()),
+                new StorageChange.Vote(lastTerm + 1, RaftStorage.NOBODY),
+                new StorageChange.Snapshot(
                         lastIndex + 1,
                         lastTerm + 1,
-                        Codec.encode(first::write),
+                        Codec.encode(first.data()),
                         StoreState.snapshot(lastIndex + 1, tree, List.of(), CHUNK_BYTES)));
     }
 }

@@ -6,7 +6,7 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.NodeData;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -138,35 +138,40 @@ final class Tree {
         List<byte[]> chunks = new ArrayList<>();
         Iterator<Map.Entry<String, Node>> rest = nodes.entrySet().iterator();
         while (rest.hasNext()) {
-            chunks.add(Codec.encode(out -> {
-                do {
-                    write(rest.next(), out);
-                } while (rest.hasNext() && out.size() < chunkBytes);
-            }));
+            List<NodeData> chunk = new ArrayList<>();
+            int bytes = Byte.BYTES; // the version
+            do {
+                NodeData node = data(rest.next());
+                chunk.add(node);
+                bytes += node.size(Codec.VERSION);
+            } while (rest.hasNext() && bytes < chunkBytes);
+            chunks.add(Codec.encode(chunk));
         }
         return chunks;
     }
 
-    private static void write(Map.Entry<String, Node> entry, WireWriter out) {
-        StoredNode stored = entry.getValue().stored();
-        out.writeCompactString(entry.getKey());
-        out.writeBytes(stored.data());
-        out.writeInt32(stored.version());
-        out.writeInt64(stored.czxid());
-        out.writeInt64(stored.createdMs());
-        out.writeInt64(stored.ephemeralOwner());
-        out.writeInt32(entry.getValue().childCount());
-        out.writeInt32(entry.getValue().created());
+    private static NodeData data(Map.Entry<String, Node> entry) {
+        Node node = entry.getValue();
+        StoredNode stored = node.stored();
+        return new NodeData(
+                entry.getKey(),
+                stored.data(),
+                stored.version(),
+                stored.czxid(),
+                stored.createdMs(),
+                stored.ephemeralOwner(),
+                node.childCount(),
+                node.created());
     }
 
     /** Adds the nodes of the next chunk. */
     void load(byte[] chunk) {
-        Codec.decode(chunk, in -> {
+        Codec.decode(chunk, (in, version) -> {
             while (in.remaining() > 0) {
-                String path = Codec.string(in);
-                StoredNode stored =
-                        new StoredNode(Codec.bytes(in), in.readInt32(), in.readInt64(), in.readInt64(), in.readInt64());
-                put(path, new Node(stored, in.readInt32(), in.readInt32()));
+                NodeData node = NodeData.read(in, version);
+                StoredNode stored = new StoredNode(
+                        node.data(), node.version(), node.czxid(), node.createdMs(), node.ephemeralOwner());
+                put(node.path(), new Node(stored, node.childCount(), node.created()));
             }
             return this;
         });

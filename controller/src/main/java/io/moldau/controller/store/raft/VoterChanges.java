@@ -2,6 +2,7 @@ package io.moldau.controller.store.raft;
 
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,13 @@ final class VoterChanges implements QuorumAdmin {
     /** A learner that lacks more entries would delay commits as a voter. */
     private static final long MAX_LAG = 16;
 
+    private record Described(Members members, QuorumStatus status) {}
+
     private final QuorumContext context;
     private final Consumer<QuorumMessage> toLeader;
     private final Diagnosis diagnosis;
     /** By nonce. */
-    private final Map<Long, Consumer<QuorumMessage.Description>> calls = new HashMap<>();
+    private final Map<Long, Consumer<Described>> calls = new HashMap<>();
 
     VoterChanges(QuorumContext context, Consumer<QuorumMessage> toLeader, Diagnosis diagnosis) {
         this.diagnosis = diagnosis;
@@ -66,7 +69,7 @@ final class VoterChanges implements QuorumAdmin {
                 });
     }
 
-    private void promote(QuorumStatus.Progress observer, QuorumMessage.Description now) {
+    private void promote(QuorumStatus.Progress observer, Described now) {
         Members members = now.members();
         if (!members.learners().contains(observer.member())) {
             // An earlier call may have left a learner behind, and the engine takes only a few.
@@ -129,11 +132,10 @@ final class VoterChanges implements QuorumAdmin {
     }
 
     private void request(Members members, Consensus.Change change, Member member) {
-        toLeader.accept(new QuorumMessage.ChangeMembers(members.index(), change, member));
+        toLeader.accept(new QuorumMessage.ChangeMembers(members.index(), change.name(), member.data()));
     }
 
-    private CompletableFuture<QuorumStatus> change(
-            Consumer<QuorumStatus> check, Predicate<QuorumMessage.Description> step) {
+    private CompletableFuture<QuorumStatus> change(Consumer<QuorumStatus> check, Predicate<Described> step) {
         return describe()
                 .thenAccept(check)
                 .thenCompose(checked -> poll(
@@ -144,7 +146,7 @@ final class VoterChanges implements QuorumAdmin {
 
     /** Passes descriptions to {@code step} until it returns true or throws an {@link ApiException}. */
     private CompletableFuture<QuorumStatus> poll(
-            long timeoutMs, Supplier<String> onTimeout, Predicate<QuorumMessage.Description> step) {
+            long timeoutMs, Supplier<String> onTimeout, Predicate<Described> step) {
         CompletableFuture<QuorumStatus> result = new CompletableFuture<>();
         long nonce = context.random().nextLong();
         calls.put(nonce, now -> {
@@ -176,6 +178,7 @@ final class VoterChanges implements QuorumAdmin {
     }
 
     void onDescription(QuorumMessage.Description description) {
-        calls.getOrDefault(description.nonce(), late -> {}).accept(description);
+        calls.getOrDefault(description.nonce(), late -> {})
+                .accept(new Described(Members.of(description.members()), QuorumStatus.of(description.status())));
     }
 }

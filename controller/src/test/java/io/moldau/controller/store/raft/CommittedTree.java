@@ -1,6 +1,8 @@
 package io.moldau.controller.store.raft;
 
 import io.moldau.controller.store.MemoryTree;
+import io.moldau.protocol.message.quorum.Command;
+import io.moldau.protocol.message.quorum.TimedCommand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +27,7 @@ public final class CommittedTree {
             public void apply(long index, byte[] entry) {
                 if (index > lastIndex) {
                     lastIndex = index;
-                    replay(Codec.decode(entry, in -> Map.entry(in.readInt64(), Command.read(in)))
-                            .getValue());
+                    replay(Codec.decode(entry, TimedCommand::read).command());
                 }
                 setup.machine().apply(index, entry);
             }
@@ -87,7 +88,7 @@ public final class CommittedTree {
             tree.endSession(close.sessionId());
         } else if (command instanceof Command.Commit commit
                 && sequences.replace(commit.sessionId(), commit.sequence() - 1, commit.sequence())) {
-            commit.transactions().forEach(ops -> tree.commit(ops, commit.sessionId()));
+            Commands.transactions(commit).forEach(ops -> tree.commit(ops, commit.sessionId()));
         }
     }
 }

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.quorum.Applied;
+import io.moldau.protocol.message.quorum.Command;
+import io.moldau.protocol.message.quorum.EngineBody;
+import io.moldau.protocol.message.quorum.EngineChunk;
+import io.moldau.protocol.message.quorum.EngineEntry;
+import io.moldau.protocol.message.quorum.EngineMessage;
+import io.moldau.protocol.message.quorum.EngineOperation;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.wire.Uuid;
-import io.moldau.protocol.wire.WireWriter;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +25,6 @@ class ForgedMessageTest {
     private static final int OBSERVER = 4;
     private static final byte[] GARBAGE = {0, 1, 2};
     private static final Member STRANGER = new Member(9, new Uuid(9, 9), new HostPort("broker", 9));
-    private static final byte APPEND = 4;
-    private static final byte APPEND_SUCCESS = 5;
-    private static final byte SNAPSHOT = 7;
 
     private final QuorumScene scene = new QuorumScene();
     private final QuorumStatus status;
@@ -82,27 +84,17 @@ class ForgedMessageTest {
 
     @Test
     void anAcknowledgementBeyondTheLog() {
-        toEngine(
-                follower,
-                leader,
-                status.term(),
-                APPEND_SUCCESS,
-                out -> LongStream.of(1_000_000, 0, 0).forEach(out::writeInt64));
+        toEngine(follower, leader, status.term(), new EngineBody.AppendSuccess(1_000_000, 0, 0));
     }
 
     @Test
     void aSnapshotThatIsNoState() {
-        toEngine(leader, follower, status.term(), SNAPSHOT, out -> {
-            out.writeInt64(1_000);
-            out.writeInt32(status.term());
-            members.write(out);
-            out.writeInt32(1);
-            out.writeBool(true);
-            out.writeInt32(0);
-            out.writeBytes(GARBAGE);
-            out.writeBool(true);
-            LongStream.of(0, 0).forEach(out::writeInt64);
-        });
+        toEngine(
+                leader,
+                follower,
+                status.term(),
+                new EngineBody.Install(
+                        1_000, status.term(), members.data(), 1, new EngineChunk.Present(0, GARBAGE), true, 0, 0));
     }
 
     @Test
@@ -111,7 +103,7 @@ class ForgedMessageTest {
         for (QuorumMessage message : List.of(
                 new QuorumMessage.Snapshot(1_000, List.of()),
                 new QuorumMessage.Snapshot(1_000, List.of(GARBAGE)),
-                new QuorumMessage.Entries(index, List.of(new StoreState.Applied(index + 1, GARBAGE))))) {
+                new QuorumMessage.Entries(index, List.of(new Applied(index + 1, GARBAGE))))) {
             assertThat(send(quorumId(), leader, OBSERVER, message)).isEqualTo(ErrorCode.INVALID_REQUEST);
         }
     }
@@ -145,33 +137,30 @@ class ForgedMessageTest {
     }
 
     private QuorumMessage announcement(Members first, Members committed, boolean leads) {
-        return new QuorumMessage.Announce(first, committed, status.term() + 1, leads, false, List.of());
+        return new QuorumMessage.Announce(first.data(), committed.data(), status.term() + 1, leads, false, List.of());
     }
 
     private void propose(StoreOp op) {
-        Command commit = new Command.Commit(scene.store(follower.id()).sessionId(), 1, List.of(List.of(op)));
+        Command commit = Commands.commit(scene.store(follower.id()).sessionId(), 1, List.of(List.of(op)));
         send(quorumId(), follower, leader.id(), new QuorumMessage.Propose(commit));
     }
 
     /** Sends the follower one entry, as committed. */
     private void append(int term, long index, byte[] command) {
-        toEngine(leader, follower, term, APPEND, out -> {
-            out.writeInt32(status.term());
-            LongStream.of(status.commitIndex(), index, 0, 0).forEach(out::writeInt64);
-            out.writeInt32(1);
-            out.writeInt64(index);
-            out.writeInt32(term);
-            out.writeBool(true);
-            out.writeBytes(command);
-        });
+        List<EngineEntry> entries = List.of(new EngineEntry(index, term, new EngineOperation.Apply(command)));
+        toEngine(
+                leader,
+                follower,
+                term,
+                new EngineBody.Append(status.term(), status.commitIndex(), index, 0, 0, entries));
     }
 
-    private void toEngine(Member from, Member to, int term, byte type, Consumer<WireWriter> fields) {
-        send(quorumId(), from, to.id(), new QuorumMessage.Engine(to.directoryId(), Codec.encode(out -> {
-            out.writeInt32(term);
-            out.writeInt8(type);
-            fields.accept(out);
-        })));
+    private void toEngine(Member from, Member to, int term, EngineBody body) {
+        send(
+                quorumId(),
+                from,
+                to.id(),
+                new QuorumMessage.Engine(to.directoryId(), Codec.encode(new EngineMessage(term, body))));
     }
 
     private Uuid quorumId() {

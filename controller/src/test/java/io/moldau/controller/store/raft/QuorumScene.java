@@ -11,6 +11,7 @@ import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
@@ -275,10 +276,10 @@ final class QuorumScene {
         /** What {@link #replace} has kept. */
         final List<RaftStorage.Stored> kept = new ArrayList<>();
 
-        private final List<RaftStorage.Entry> entries = new ArrayList<>();
+        private final List<StorageChange.Entry> entries = new ArrayList<>();
         private byte[] identity = {};
-        private RaftStorage.Vote vote = new RaftStorage.Vote(0, RaftStorage.Vote.NOBODY);
-        private RaftStorage.@Nullable Snapshot snapshot;
+        private StorageChange.Vote vote = new StorageChange.Vote(0, RaftStorage.NOBODY);
+        private StorageChange.@Nullable Snapshot snapshot;
 
         @Override
         public RaftStorage.Stored open() {
@@ -294,7 +295,7 @@ final class QuorumScene {
         }
 
         @Override
-        public Optional<String> replace(List<? extends RaftStorage.Change> changes) {
+        public Optional<String> replace(List<? extends StorageChange> changes) {
             kept.add(open());
             restore(new MemoryStorage().open());
             write(changes);
@@ -302,17 +303,17 @@ final class QuorumScene {
         }
 
         @Override
-        public void write(List<? extends RaftStorage.Change> changes) {
-            for (RaftStorage.Change change : changes) {
-                if (change instanceof RaftStorage.Identity next) {
+        public void write(List<? extends StorageChange> changes) {
+            for (StorageChange change : changes) {
+                if (change instanceof StorageChange.Identity next) {
                     identity = next.data();
-                } else if (change instanceof RaftStorage.Vote next) {
+                } else if (change instanceof StorageChange.Vote next) {
                     vote = next;
-                } else if (change instanceof RaftStorage.Entry next) {
+                } else if (change instanceof StorageChange.Entry next) {
                     entries.add(next);
-                } else if (change instanceof RaftStorage.Truncation cut) {
+                } else if (change instanceof StorageChange.Truncation cut) {
                     entries.removeIf(entry -> entry.index() >= cut.fromIndex());
-                } else if (change instanceof RaftStorage.Snapshot next) {
+                } else if (change instanceof StorageChange.Snapshot next) {
                     boolean matches = entries.stream()
                             .anyMatch(entry -> entry.index() == next.index() && entry.term() == next.term());
                     entries.removeIf(entry -> !matches || entry.index() <= next.index());

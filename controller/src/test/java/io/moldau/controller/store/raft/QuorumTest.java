@@ -9,6 +9,7 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -203,11 +204,9 @@ class QuorumTest {
     void badInputIsRefused() {
         scene.start(1, 2, 3);
         Uuid otherQuorum = new Uuid(1, 1);
-        byte[] foreign = Codec.encode(out -> {
-            out.writeUuid(otherQuorum);
-            new Member(2, otherQuorum, new HostPort("other", 2)).write(out);
-            new QuorumMessage.Fetch(0).write(out);
-        });
+        byte[] foreign = new Envelope(
+                        otherQuorum, new Member(2, otherQuorum, new HostPort("other", 2)), new QuorumMessage.Fetch(0))
+                .encode();
 
         assertThat(scene.quorum(1).receive(foreign)).isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
         assertThat(scene.quorum(1).receive(Arrays.copyOf(foreign, foreign.length - 1)))

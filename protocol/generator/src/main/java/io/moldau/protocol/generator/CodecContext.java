@@ -10,6 +10,11 @@ record CodecContext(MessageSchema message, Layouts layouts, int version) {
         return message.isFlexible(version);
     }
 
+    /** Whether the length before a value of this type is a varint. */
+    boolean isCompact(FieldType type) {
+        return isFlexible() || (type == FieldType.Primitive.STRING && message.compactStrings());
+    }
+
     boolean isNullable(Field field) {
         return field.nullable().contains(version);
     }
@@ -30,9 +35,12 @@ record CodecContext(MessageSchema message, Layouts layouts, int version) {
         if (fixed > 0) {
             return fixed;
         }
+        if (type instanceof FieldType.Named) {
+            return 1;
+        }
         return type instanceof StructOf struct
                 ? minBytes(message.struct(struct.name()))
-                : JavaTypes.lengthBytes(type, isFlexible());
+                : JavaTypes.lengthBytes(type, isCompact(type));
     }
 
     private int minBytes(Struct struct) {

@@ -25,4 +25,7 @@ public sealed interface FieldType {
 
     /** A struct of the same message, by name. */
     record StructOf(String name) implements FieldType {}
+
+    /** Another type of the same {@link Family}, which reads and writes itself. */
+    record Named(String name) implements FieldType {}
 }

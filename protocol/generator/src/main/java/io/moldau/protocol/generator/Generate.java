@@ -26,10 +26,15 @@ public final class Generate {
      */
     public static void main(String[] arguments) throws IOException {
         Path schemas = Path.of(arguments[0]);
-        write(Path.of(arguments[1]), sources(SchemaReader.readApis(schemas), SchemaReader.readData(schemas)));
+        write(
+                Path.of(arguments[1]),
+                sources(
+                        SchemaReader.readApis(schemas),
+                        SchemaReader.readData(schemas),
+                        SchemaReader.readFamilies(schemas)));
     }
 
-    private static Map<String, String> sources(List<Api> apis, List<MessageSchema> data) {
+    private static Map<String, String> sources(List<Api> apis, List<MessageSchema> data, List<Family> families) {
         Map<String, String> sources = new TreeMap<>();
         for (Api api : apis) {
             for (MessageSchema message : List.of(api.request(), api.response())) {
@@ -42,6 +47,10 @@ public final class Generate {
             sources.put(
                     MESSAGE + message.name() + ".java",
                     RecordEmitter.ofData(message).emit());
+        }
+        for (Family family : families) {
+            RecordEmitter.emit(family)
+                    .forEach((name, text) -> sources.put(MESSAGE + family.name() + "/" + name + ".java", text));
         }
         sources.put(MESSAGE + "Messages.java", new MessagesEmitter(apis).emit());
         sources.put(API + "ApiKey.java", new ApiKeyEmitter(apis).emit());

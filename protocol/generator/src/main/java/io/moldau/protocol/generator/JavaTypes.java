@@ -30,6 +30,9 @@ final class JavaTypes {
         if (type instanceof StructOf struct) {
             return struct.name();
         }
+        if (type instanceof FieldType.Named named) {
+            return named.name();
+        }
         return switch ((Primitive) type) {
             case BOOL -> "boolean";
             case INT8 -> "byte";
@@ -137,6 +140,10 @@ final class JavaTypes {
     static int heapBytes(FieldType type, MessageSchema message) {
         if (type instanceof StructOf struct) {
             return shallowBytes(message.struct(struct.name()));
+        }
+        if (type instanceof FieldType.Named) {
+            // Only its strings and arrays count: a budget that refused a committed entry would stop the quorum.
+            return 0;
         }
         return switch ((Primitive) type) {
             case STRING, BYTES, RECORDS, UUID, BOOL, INT8 -> 0;

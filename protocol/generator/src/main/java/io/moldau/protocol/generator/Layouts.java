@@ -76,6 +76,8 @@ final class Layouts {
             if (field.versions().contains(version)) {
                 text.append(' ').append(i);
                 text.append(field.nullable().contains(version) ? "?" : "");
+                FieldType element = field.type() instanceof FieldType.ArrayOf array ? array.element() : field.type();
+                text.append(element instanceof FieldType.Named ? "v" + version : "");
                 String nested = field.structName();
                 if (nested != null) {
                     text.append('(')

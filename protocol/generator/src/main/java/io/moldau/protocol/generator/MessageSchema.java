@@ -8,10 +8,12 @@ import java.util.Map;
  * @param versions all versions
  * @param flexibleFrom the first version with compact lengths and tagged fields; beyond the last version if there is
  *     none
+ * @param compactStrings whether strings have compact lengths in all versions
  * @param root its own fields
  * @param structs every struct below the root, by name, in the order of appearance
  */
-public record MessageSchema(Versions versions, int flexibleFrom, Struct root, Map<String, Struct> structs) {
+public record MessageSchema(
+        Versions versions, int flexibleFrom, boolean compactStrings, Struct root, Map<String, Struct> structs) {
 
     public String name() {
         return root.name();

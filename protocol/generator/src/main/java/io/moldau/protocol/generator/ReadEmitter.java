@@ -48,7 +48,7 @@ final class ReadEmitter {
         String elements = field.name() + "_elements";
         String element = array.element() instanceof StructOf struct
                 ? "%s.%s(in)".formatted(struct.name(), context.method("read", struct.name()))
-                : primitive("in", "read", (Primitive) array.element());
+                : single("in", "read", array.element());
         out.line("int $ = $;", count, length("in", array));
         out.line(
                 "Object[] $ = in.beginList($, $, $);",
@@ -104,17 +104,22 @@ final class ReadEmitter {
                             JavaTypes.heapBytes(array.element(), context.message()),
                             element(array.element()));
         }
-        return primitive("in", read, (Primitive) field.type());
+        return single("in", read, field.type());
     }
 
     private String element(FieldType type) {
         if (type instanceof StructOf struct) {
             return struct.name() + "::" + context.method("read", struct.name());
         }
-        Primitive primitive = (Primitive) type;
         return JavaTypes.fixedBytes(type) > 0
-                ? "WireReader::read" + JavaTypes.wireName(primitive)
-                : "element -> " + primitive("element", "read", primitive);
+                ? "WireReader::read" + JavaTypes.wireName((Primitive) type)
+                : "element -> " + single("element", "read", type);
+    }
+
+    private String single(String from, String read, FieldType type) {
+        return type instanceof FieldType.Named named
+                ? "%s.read(%s, %d)".formatted(named.name(), from, context.version())
+                : primitive(from, read, (Primitive) type);
     }
 
     private String primitive(String from, String read, Primitive type) {
@@ -126,7 +131,7 @@ final class ReadEmitter {
     }
 
     private String length(String from, FieldType type) {
-        if (context.isFlexible()) {
+        if (context.isCompact(type)) {
             return from + ".readCompactLength()";
         }
         return from + (type == Primitive.STRING ? ".readInt16()" : ".readInt32()");

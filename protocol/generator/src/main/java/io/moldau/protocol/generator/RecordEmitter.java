@@ -17,6 +17,7 @@ final class RecordEmitter {
             Map.entry("ApiKey", "io.moldau.protocol.api.ApiKey"),
             Map.entry("MemoryRecords", "io.moldau.protocol.record.MemoryRecords"),
             Map.entry("ErrorText", "io.moldau.protocol.wire.ErrorText"),
+            Map.entry("InvalidFrameException", "io.moldau.protocol.wire.InvalidFrameException"),
             Map.entry("Message", "io.moldau.protocol.wire.Message"),
             Map.entry("Records", "io.moldau.protocol.record.Records"),
             Map.entry("TaggedFields", "io.moldau.protocol.wire.TaggedFields"),
@@ -35,9 +36,10 @@ final class RecordEmitter {
     private final @Nullable Api api;
     private final MessageSchema message;
     private final Layouts layouts;
-    private final Source out = new Source();
+    private final Source out;
 
-    private RecordEmitter(@Nullable Api api, MessageSchema message) {
+    private RecordEmitter(@Nullable Api api, MessageSchema message, Source out) {
+        this.out = out;
         this.api = api;
         this.message = message;
         this.layouts = new Layouts(message);
@@ -45,28 +47,58 @@ final class RecordEmitter {
 
     /** For the request or the response of an API. */
     static RecordEmitter ofApi(Api api, MessageSchema message) {
-        return new RecordEmitter(api, message);
+        return new RecordEmitter(api, message, new Source());
     }
 
     /** For data without an API of its own. */
     static RecordEmitter ofData(MessageSchema message) {
-        return new RecordEmitter(null, message);
+        return new RecordEmitter(null, message, new Source());
+    }
+
+    /** The file of each type of a family, by name. A union is a sealed interface with a record for each case. */
+    static Map<String, String> emit(Family family) {
+        Map<String, String> files = new TreeMap<>();
+        family.records().forEach(type -> files.put(type.name(), ofData(type).record("Message", -1, false)));
+        family.unions().forEach((name, cases) -> files.put(name, union(name, cases)));
+        files.replaceAll((name, body) -> withImports("." + family.name(), body));
+        return files;
+    }
+
+    private static String union(String name, Map<Integer, MessageSchema> cases) {
+        Source out = new Source();
+        out.line("/** A byte with the kind of a case, then its fields. */");
+        out.line("@Generated(\"$\")", Generate.class.getPackageName());
+        out.line("public sealed interface $ extends Message {", name).blank();
+        out.line("static $ read(WireReader in, int version) {", name);
+        out.line("byte kind = in.readInt8();").line("return switch (kind) {");
+        cases.forEach((kind, type) -> out.line("case $ -> $.read(in, version);", kind, type.name()));
+        out.line("default -> throw new InvalidFrameException(\"unknown $ \" + kind);", name);
+        out.line("};").line("}");
+        cases.forEach((kind, type) -> new RecordEmitter(null, type, out.blank()).record(name, kind, false));
+        return out.line("}").toString();
     }
 
     String emit() {
+        return withImports("", record(api == null ? "Message" : "ApiMessage", -1, true));
+    }
+
+    /** @param kind of a case of a union; otherwise −1 */
+    private String record(String supertype, int kind, boolean withBuilder) {
         Struct root = message.root();
         documentRoot();
         out.line("@Generated(\"$\")", Generate.class.getPackageName());
-        openRecord(root, api == null ? " implements Message" : " implements ApiMessage");
+        openRecord(root, " implements " + supertype);
         firstVersions(root);
-        dispatch(root);
+        dispatch(root, kind);
         codecs(root);
         if (api != null) {
             new ErrorCodesEmitter(out, message).emit(root);
             withThrottleTime(root);
         }
         new EqualityEmitter(out).emit(root);
-        new BuilderEmitter(out).emit(root);
+        if (withBuilder) {
+            new BuilderEmitter(out).emit(root);
+        }
         for (Struct struct : message.structs().values()) {
             out.blank();
             out.line("/**");
@@ -89,17 +121,17 @@ final class RecordEmitter {
             out.line("}");
         }
         out.line("}");
-        return withImports(out.toString());
+        return out.toString();
     }
 
-    private static String withImports(String body) {
+    private static String withImports(String subpackage, String body) {
         String imports = IMPORTS.entrySet().stream()
                 .filter(entry -> body.matches("(?s).*\\b" + entry.getKey() + "\\b.*"))
                 .map(Map.Entry::getValue)
                 .sorted()
                 .map(name -> "import " + name + ";\n")
                 .collect(Collectors.joining());
-        return "package io.moldau.protocol.message;\n\n" + imports + "\n" + body;
+        return "package io.moldau.protocol.message" + subpackage + ";\n\n" + imports + "\n" + body;
     }
 
     private void documentRoot() {
@@ -157,7 +189,9 @@ final class RecordEmitter {
         if (type instanceof FieldType.StructOf struct) {
             return "{@link " + struct.name() + "}";
         }
-        return type.toString().toLowerCase(Locale.ROOT);
+        return type instanceof FieldType.Named named
+                ? "{@link " + named.name() + "}"
+                : type.toString().toLowerCase(Locale.ROOT);
     }
 
     private static String range(List<Versions> groups) {
@@ -221,19 +255,22 @@ final class RecordEmitter {
     }
 
     /** The public methods of a message, which select the group of a version. */
-    private void dispatch(Struct root) {
+    private void dispatch(Struct root, int kind) {
         out.blank();
         out.line("/** Reads the message and ignores bytes after it; record data stays a slice of the frame. */");
-        out.line("public static $ read(WireReader in, int version) {", root.name());
+        out.line("$ static $ read(WireReader in, int version) {", kind < 0 ? "public" : "private", root.name());
         out.line("return switch (version) {");
         cases(root, group -> "readV" + group.low() + "(in)");
         out.line("};").line("}").blank();
         out.line("@Override").line("public void write(WireWriter out, int version) {");
+        if (kind >= 0) {
+            out.line("out.writeInt8((byte) $);", kind);
+        }
         out.line("switch (version) {");
         cases(root, group -> "writeV" + group.low() + "(out)");
         out.line("}").line("}").blank();
         out.line("@Override").line("public int size(int version) {");
-        out.line("return switch (version) {");
+        out.line("return $switch (version) {", kind < 0 ? "" : "1 + ");
         cases(root, group -> {
             int fixed = context(group).fixedBytes(root);
             return fixed >= 0 ? Integer.toString(fixed) : "sizeV" + group.low() + "()";

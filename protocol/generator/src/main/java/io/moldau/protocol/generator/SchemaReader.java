@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  * versions, with {@code "nullable": "7+"} only in some. The first field of a struct's type lists the struct's fields;
  * later fields only name the struct.
  *
+ * <p>A file in {@code data/families} lists the {@code types} of a {@link Family}. A field may name any of them; it then
+ * exists in all versions, unless it is an array. A type has {@code fields}, or is a union of {@code cases} such as
+ * {@code {"Close": 1, "fields": [ ... ]}}. Entries named {@code about} are comments.
+ *
  * <p>Before its fields an API names its {@link Trait traits}, and in {@code "betweenBrokers": "4+"} the versions that
  * brokers send to each other.
  */
@@ -42,11 +46,15 @@ public final class SchemaReader {
 
     private final Versions versions;
     private final int flexibleFrom;
+    private final boolean compactStrings;
+    private final List<String> family = new ArrayList<>();
     private final Map<String, Struct> structs = new LinkedHashMap<>();
 
     private SchemaReader(JsonNode json) {
         this.versions = Versions.parse(text(json, "versions"), -1);
         this.flexibleFrom = firstOf(json, "flexible", versions);
+        this.compactStrings = json.path("compactStrings").asBoolean(false);
+        json.path("types").forEach(type -> family.add(text(type, "name")));
     }
 
     /** Where the range of this name begins; beyond the last version without one. */
@@ -67,6 +75,11 @@ public final class SchemaReader {
         List<MessageSchema> data = Files.exists(below) ? readAll(below, SchemaReader::data) : new ArrayList<>();
         data.sort(Comparator.comparing(MessageSchema::name));
         return data;
+    }
+
+    static List<Family> readFamilies(Path directory) throws IOException {
+        Path below = directory.resolve(DATA).resolve("families");
+        return Files.exists(below) ? readAll(below, SchemaReader::family) : List.of();
     }
 
     private static <T> List<T> readAll(Path directory, Function<JsonNode, T> reader) throws IOException {
@@ -98,9 +111,29 @@ public final class SchemaReader {
         return new SchemaReader(json).message(text(json, "name"), json.path("fields"));
     }
 
+    private static Family family(JsonNode json) {
+        List<MessageSchema> records = new ArrayList<>();
+        Map<String, Map<Integer, MessageSchema>> unions = new LinkedHashMap<>();
+        for (JsonNode type : json.path("types")) {
+            if (!type.has("cases")) {
+                records.add(new SchemaReader(json).message(text(type, "name"), type.path("fields")));
+            }
+            for (JsonNode each : type.path("cases")) {
+                String name = each.fieldNames().next();
+                Map<Integer, MessageSchema> cases =
+                        unions.computeIfAbsent(text(type, "name"), union -> new LinkedHashMap<>());
+                if (cases.put(each.path(name).asInt(), new SchemaReader(json).message(name, each.path("fields")))
+                        != null) {
+                    throw new IllegalArgumentException(name + " has the kind of another case");
+                }
+            }
+        }
+        return new Family(text(json, "name"), records, unions);
+    }
+
     private MessageSchema message(String name, JsonNode fields) {
         Struct root = struct(name, fields);
-        return new MessageSchema(versions, flexibleFrom, root, structs);
+        return new MessageSchema(versions, flexibleFrom, compactStrings, root, structs);
     }
 
     private Struct struct(String name, JsonNode json) {
@@ -121,6 +154,9 @@ public final class SchemaReader {
         if (json.has("nullable")) {
             nullable = Versions.parse(text(json, "nullable"), versions.high());
         }
+        if (type instanceof FieldType.Named && (!present.equals(versions) || !nullable.isEmpty() || json.has("tag"))) {
+            throw new IllegalArgumentException(name + " has no default, so it cannot be absent");
+        }
         return new Field(
                 name,
                 type,
@@ -137,6 +173,9 @@ public final class SchemaReader {
         }
         if (!Character.isUpperCase(text.charAt(0))) {
             return FieldType.Primitive.valueOf(text.toUpperCase(Locale.ROOT));
+        }
+        if (family.contains(text)) {
+            return new FieldType.Named(text);
         }
         if (json.has("fields")) {
             if (structs.containsKey(text)) {

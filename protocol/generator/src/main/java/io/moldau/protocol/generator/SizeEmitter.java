@@ -59,7 +59,7 @@ final class SizeEmitter {
                     "size += $;",
                     array.element() instanceof StructOf struct
                             ? struct(element, struct)
-                            : "WireSize.%s(%s)".formatted(method((Primitive) array.element()), element));
+                            : single(element, array.element()));
             out.line("}");
         } else {
             out.line("size += $;", value(field));
@@ -84,15 +84,20 @@ final class SizeEmitter {
         if (field.type() instanceof ArrayOf array) {
             return "%s + WireSize.ofElements(%s, %s)".formatted(count(name), name, element(array.element()));
         }
-        Primitive primitive = (Primitive) field.type();
-        int fixed = JavaTypes.fixedBytes(primitive);
+        int fixed = JavaTypes.fixedBytes(field.type());
         if (fixed > 0) {
             return Integer.toString(fixed);
         }
-        if (primitive == Primitive.RECORDS) {
+        if (field.type() == Primitive.RECORDS) {
             return "WireSize.of%s(Records.length(%s))".formatted(context.isFlexible() ? "Compact" : "Fixed", name);
         }
-        return "WireSize.%s(%s)".formatted(method(primitive), name);
+        return single(name, field.type());
+    }
+
+    private String single(String value, FieldType type) {
+        return type instanceof Primitive primitive
+                ? "WireSize.%s(%s)".formatted(method(primitive), value)
+                : "%s.size(%d)".formatted(value, context.version());
     }
 
     private String struct(String name, StructOf struct) {
@@ -105,12 +110,15 @@ final class SizeEmitter {
         if (fixed >= 0) {
             return Integer.toString(fixed);
         }
+        if (type instanceof FieldType.Named) {
+            return "element -> " + single("element", type);
+        }
         return type instanceof StructOf struct
                 ? struct.name() + "::" + context.method("size", struct.name())
                 : "WireSize::" + method((Primitive) type);
     }
 
     private String method(Primitive type) {
-        return (context.isFlexible() ? "ofCompact" : "of") + JavaTypes.wireName(type);
+        return (context.isCompact(type) ? "ofCompact" : "of") + JavaTypes.wireName(type);
     }
 }

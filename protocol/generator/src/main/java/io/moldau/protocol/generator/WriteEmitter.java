@@ -81,18 +81,18 @@ final class WriteEmitter {
             if (array.element() == Primitive.INT32) {
                 out.line("out.write$Int32List($);", compact, name);
             } else {
-                writeList(field, array.element(), compact);
+                writeList(field, array.element());
             }
         } else if (field.type() == Primitive.RECORDS) {
             out.line("out.write$(Records.length($));", context.isFlexible() ? "CompactLength" : "Int32", name);
             out.line("Records.write($, out);", name);
         } else {
-            out.line("out.write$($);", wireName((Primitive) field.type(), compact), name);
+            writeSingle(name, field.type());
         }
     }
 
     /** Prints a loop, for the same reason as {@link ReadEmitter}. */
-    private void writeList(Field field, FieldType element, String compact) {
+    private void writeList(Field field, FieldType element) {
         String name = "this." + field.name();
         String length = context.isFlexible() ? "CompactLength" : "Int32";
         out.line("out.write$($ == null ? -1 : $.size());", length, name, name);
@@ -100,12 +100,17 @@ final class WriteEmitter {
         if (element instanceof StructOf struct) {
             out.line("$.get(i).$(out);", name, context.method("write", struct.name()));
         } else {
-            out.line("out.write$($.get(i));", wireName((Primitive) element, compact), name);
+            writeSingle(name + ".get(i)", element);
         }
         out.line("}");
     }
 
-    private static String wireName(Primitive type, String compact) {
-        return JavaTypes.fixedBytes(type) > 0 ? JavaTypes.wireName(type) : compact + JavaTypes.wireName(type);
+    private void writeSingle(String value, FieldType type) {
+        if (type instanceof Primitive primitive) {
+            boolean compact = JavaTypes.fixedBytes(type) < 0 && context.isCompact(type);
+            out.line("out.write$$($);", compact ? "Compact" : "", JavaTypes.wireName(primitive), value);
+        } else {
+            out.line("$.write(out, $);", value, context.version());
+        }
     }
 }

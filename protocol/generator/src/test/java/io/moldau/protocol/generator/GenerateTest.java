@@ -147,6 +147,32 @@ class GenerateTest {
         assertThatThrownBy(this::generate).isInstanceOf(IOException.class).hasMessageContaining("Parcel.json");
     }
 
+    @Test
+    void aFamilyHasRecordsAndUnionsThatContainEachOther() throws IOException {
+        String family = """
+                {"name": "post", "versions": "1-2", "compactStrings": true, "types": [
+                  {"name": "Parcel", "fields": [{"content": "Content"}]},
+                  {"name": "Content", "cases": [{"Nothing": 0}, {"Book": 3, "fields": [{"title": "string"}]}]}
+                ]}
+                """;
+        Path file = Files.createDirectories(schemas.resolve("data/families")).resolve("post.json");
+        Files.writeString(file, family);
+
+        generate();
+
+        assertThat(sources.resolve("io/moldau/protocol/message/post/Parcel.java"))
+                .content()
+                .contains("package io.moldau.protocol.message.post;", "Content.read(in, 1)", "Content.read(in, 2)");
+        assertThat(sources.resolve("io/moldau/protocol/message/post/Content.java"))
+                .content()
+                .contains("sealed interface Content", "case 3 -> Book.read(", "writeCompactString(this.title)");
+        for (String mistake : List.of(
+                family.replace("\"Book\": 3", "\"Book\": 0"), family.replace("\"Content\"}", "\"Content?\"}"))) {
+            Files.writeString(file, mistake);
+            assertThatThrownBy(this::generate).isInstanceOf(IOException.class).hasMessageContaining("post.json");
+        }
+    }
+
     private Api onlyApi() throws IOException {
         List<Api> apis = SchemaReader.readApis(schemas);
         assertThat(apis).hasSize(1);

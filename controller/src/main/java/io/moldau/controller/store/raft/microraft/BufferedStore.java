@@ -13,6 +13,8 @@ import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.Members;
 import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.MembersData;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +27,11 @@ import java.util.stream.IntStream;
  * keeps the promise of {@link #flush}.
  */
 final class BufferedStore implements RaftStore {
-    private final List<RaftStorage.Change> changes = new ArrayList<>();
+    private final List<StorageChange> changes = new ArrayList<>();
     /** The chunks of incomplete snapshots, by log index and number. */
     private final TreeMap<Long, Map<Integer, byte[]>> chunks = new TreeMap<>();
 
-    private RaftStorage.Vote vote;
+    private StorageChange.Vote vote;
     private long snapshotIndex;
     private boolean flushed;
 
@@ -47,9 +49,8 @@ final class BufferedStore implements RaftStore {
                 .contains(self);
         // Only the broker id of a vote is stored. This member equals no candidate, so the term gets no further vote.
         int votedFor = stored.vote().votedFor();
-        RaftEndpoint voted = votedFor == RaftStorage.Vote.NOBODY
-                ? null
-                : Model.endpoint(new Member(votedFor, Uuid.ZERO, self.address()));
+        RaftEndpoint voted =
+                votedFor == RaftStorage.NOBODY ? null : Model.endpoint(new Member(votedFor, Uuid.ZERO, self.address()));
         return new RestoredRaftState(
                 Model.FACTORY
                         .createRaftEndpointPersistentStateBuilder()
@@ -64,13 +65,12 @@ final class BufferedStore implements RaftStore {
                         .build(),
                 snapshot,
                 stored.entries().stream()
-                        .map(entry -> Model.entry(
-                                entry.index(), entry.term(), Codec.decode(entry.data(), Model::readOperation)))
+                        .map(entry -> Model.entry(entry.index(), entry.term(), Model.operation(entry)))
                         .toList());
     }
 
-    private static SnapshotEntry restore(RaftStorage.Snapshot stored) {
-        RaftGroupMembersView members = Model.view(Codec.decode(stored.members(), Members::read));
+    private static SnapshotEntry restore(StorageChange.Snapshot stored) {
+        RaftGroupMembersView members = Model.view(Members.of(Codec.decode(stored.members(), MembersData::read)));
         int count = stored.chunks().size();
         return Model.FACTORY
                 .createSnapshotEntryBuilder()
@@ -95,8 +95,8 @@ final class BufferedStore implements RaftStore {
     }
 
     /** Takes the changes since the last call. */
-    List<RaftStorage.Change> drain() {
-        List<RaftStorage.Change> taken = List.copyOf(changes);
+    List<StorageChange> drain() {
+        List<StorageChange> taken = List.copyOf(changes);
         changes.clear();
         flushed = false;
         return taken;
@@ -115,9 +115,9 @@ final class BufferedStore implements RaftStore {
     @Override
     public void persistAndFlushTerm(RaftTermPersistentState term) {
         RaftEndpoint voted = term.getVotedFor();
-        RaftStorage.Vote next = new RaftStorage.Vote(
+        StorageChange.Vote next = new StorageChange.Vote(
                 term.getTerm(),
-                voted == null ? RaftStorage.Vote.NOBODY : Model.member(voted).id());
+                voted == null ? RaftStorage.NOBODY : Model.member(voted).id());
         if (!next.equals(vote)) {
             vote = next;
             changes.add(next);
@@ -128,10 +128,8 @@ final class BufferedStore implements RaftStore {
     @Override
     public void persistLogEntries(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
-            changes.add(new RaftStorage.Entry(
-                    entry.getIndex(),
-                    entry.getTerm(),
-                    Codec.encode(out -> Model.writeOperation(entry.getOperation(), out))));
+            changes.add(new StorageChange.Entry(
+                    entry.getIndex(), entry.getTerm(), Codec.encode(Model.data(entry.getOperation()))));
         }
     }
 
@@ -144,16 +142,17 @@ final class BufferedStore implements RaftStore {
         collected.put(chunk.getSnapshotChunkIndex(), (byte[]) chunk.getOperation());
         if (collected.size() == chunk.getSnapshotChunkCount()) {
             snapshotIndex = chunk.getIndex();
-            byte[] members = Codec.encode(Model.members(chunk.getGroupMembersView())::write);
-            changes.add(
-                    new RaftStorage.Snapshot(snapshotIndex, chunk.getTerm(), members, List.copyOf(collected.values())));
+            byte[] members =
+                    Codec.encode(Model.members(chunk.getGroupMembersView()).data());
+            changes.add(new StorageChange.Snapshot(
+                    snapshotIndex, chunk.getTerm(), members, List.copyOf(collected.values())));
             chunks.headMap(snapshotIndex, true).clear();
         }
     }
 
     @Override
     public void truncateLogEntriesFrom(long index) {
-        changes.add(new RaftStorage.Truncation(index));
+        changes.add(new StorageChange.Truncation(index));
     }
 
     @Override

@@ -16,267 +16,179 @@ import io.microraft.model.message.VoteResponse;
 import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.Members;
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
+import io.moldau.protocol.message.quorum.EngineBody;
+import io.moldau.protocol.message.quorum.EngineChunk;
+import io.moldau.protocol.message.quorum.EngineEntry;
+import io.moldau.protocol.message.quorum.EngineMessage;
 import java.util.List;
 
-/** The bytes of MicroRaft's messages: the term, the type, and the fields. The sender travels beside them. */
+/** Converts between MicroRaft's messages and the bytes of an {@link EngineMessage}. */
 final class MessageCodec {
-    private static final byte PRE_VOTE = 0;
-    private static final byte PRE_VOTE_RESPONSE = 1;
-    private static final byte VOTE = 2;
-    private static final byte VOTE_RESPONSE = 3;
-    private static final byte APPEND = 4;
-    private static final byte APPEND_SUCCESS = 5;
-    private static final byte APPEND_FAILURE = 6;
-    private static final byte SNAPSHOT = 7;
-    private static final byte SNAPSHOT_RESPONSE = 8;
-
     private MessageCodec() {}
 
     static byte[] encode(RaftMessage message) {
-        return Codec.encode(out -> {
-            out.writeInt32(message.getTerm());
-            if (message instanceof PreVoteRequest typed) {
-                write(typed, out);
-            } else if (message instanceof PreVoteResponse typed) {
-                write(typed, out);
-            } else if (message instanceof VoteRequest typed) {
-                write(typed, out);
-            } else if (message instanceof VoteResponse typed) {
-                write(typed, out);
-            } else if (message instanceof AppendEntriesRequest typed) {
-                write(typed, out);
-            } else if (message instanceof AppendEntriesSuccessResponse typed) {
-                write(typed, out);
-            } else if (message instanceof AppendEntriesFailureResponse typed) {
-                write(typed, out);
-            } else if (message instanceof InstallSnapshotRequest typed) {
-                write(typed, out);
-            } else if (message instanceof InstallSnapshotResponse typed) {
-                write(typed, out);
-            } else {
-                throw new IllegalArgumentException("no encoding for " + message);
-            }
-        });
+        return Codec.encode(new EngineMessage(message.getTerm(), body(message)));
     }
 
     static RaftMessage decode(Member from, byte[] bytes) {
-        return Codec.decode(bytes, in -> new Decoder(Model.endpoint(from), in.readInt32(), in).message());
+        EngineMessage data = Codec.decode(bytes, EngineMessage::read);
+        return message(Model.endpoint(from), data.term(), data.body());
     }
 
-    private static void write(PreVoteRequest message, WireWriter out) {
-        out.writeInt8(PRE_VOTE);
-        out.writeInt32(message.getLastLogTerm());
-        out.writeInt64(message.getLastLogIndex());
-    }
-
-    private static void write(PreVoteResponse message, WireWriter out) {
-        out.writeInt8(PRE_VOTE_RESPONSE);
-        out.writeBool(message.isGranted());
-    }
-
-    private static void write(VoteRequest message, WireWriter out) {
-        out.writeInt8(VOTE);
-        out.writeInt32(message.getLastLogTerm());
-        out.writeInt64(message.getLastLogIndex());
-        out.writeBool(message.isSticky());
-    }
-
-    private static void write(VoteResponse message, WireWriter out) {
-        out.writeInt8(VOTE_RESPONSE);
-        out.writeBool(message.isGranted());
-    }
-
-    private static void write(AppendEntriesRequest message, WireWriter out) {
-        out.writeInt8(APPEND);
-        out.writeInt32(message.getPreviousLogTerm());
-        out.writeInt64(message.getPreviousLogIndex());
-        out.writeInt64(message.getCommitIndex());
-        out.writeInt64(message.getQuerySequenceNumber());
-        out.writeInt64(message.getFlowControlSequenceNumber());
-        out.writeList(message.getLogEntries(), (entry, each) -> {
-            each.writeInt64(entry.getIndex());
-            each.writeInt32(entry.getTerm());
-            Model.writeOperation(entry.getOperation(), each);
-        });
-    }
-
-    private static void write(AppendEntriesSuccessResponse message, WireWriter out) {
-        out.writeInt8(APPEND_SUCCESS);
-        out.writeInt64(message.getLastLogIndex());
-        out.writeInt64(message.getQuerySequenceNumber());
-        out.writeInt64(message.getFlowControlSequenceNumber());
-    }
-
-    private static void write(AppendEntriesFailureResponse message, WireWriter out) {
-        out.writeInt8(APPEND_FAILURE);
-        out.writeInt64(message.getExpectedNextIndex());
-        out.writeInt64(message.getQuerySequenceNumber());
-        out.writeInt64(message.getFlowControlSequenceNumber());
-    }
-
-    private static void write(InstallSnapshotRequest message, WireWriter out) {
-        out.writeInt8(SNAPSHOT);
-        out.writeInt64(message.getSnapshotIndex());
-        out.writeInt32(message.getSnapshotTerm());
-        Model.members(message.getGroupMembersView()).write(out);
-        out.writeInt32(message.getTotalSnapshotChunkCount());
-        SnapshotChunk chunk = message.getSnapshotChunk();
-        out.writeBool(chunk != null);
-        if (chunk != null) {
-            out.writeInt32(chunk.getSnapshotChunkIndex());
-            out.writeBytes((byte[]) chunk.getOperation());
+    private static EngineBody body(RaftMessage message) {
+        if (message instanceof PreVoteRequest m) {
+            return new EngineBody.PreVote(m.getLastLogTerm(), m.getLastLogIndex());
+        } else if (message instanceof PreVoteResponse m) {
+            return new EngineBody.PreVoteReply(m.isGranted());
+        } else if (message instanceof VoteRequest m) {
+            return new EngineBody.Vote(m.getLastLogTerm(), m.getLastLogIndex(), m.isSticky());
+        } else if (message instanceof VoteResponse m) {
+            return new EngineBody.VoteReply(m.isGranted());
+        } else if (message instanceof AppendEntriesRequest m) {
+            return new EngineBody.Append(
+                    m.getPreviousLogTerm(),
+                    m.getPreviousLogIndex(),
+                    m.getCommitIndex(),
+                    m.getQuerySequenceNumber(),
+                    m.getFlowControlSequenceNumber(),
+                    Codec.map(
+                            m.getLogEntries(),
+                            each -> new EngineEntry(each.getIndex(), each.getTerm(), Model.data(each.getOperation()))));
+        } else if (message instanceof AppendEntriesSuccessResponse m) {
+            return new EngineBody.AppendSuccess(
+                    m.getLastLogIndex(), m.getQuerySequenceNumber(), m.getFlowControlSequenceNumber());
+        } else if (message instanceof AppendEntriesFailureResponse m) {
+            return new EngineBody.AppendFailure(
+                    m.getExpectedNextIndex(), m.getQuerySequenceNumber(), m.getFlowControlSequenceNumber());
+        } else if (message instanceof InstallSnapshotRequest m) {
+            SnapshotChunk chunk = m.getSnapshotChunk();
+            return new EngineBody.Install(
+                    m.getSnapshotIndex(),
+                    m.getSnapshotTerm(),
+                    Model.members(m.getGroupMembersView()).data(),
+                    m.getTotalSnapshotChunkCount(),
+                    chunk == null
+                            ? new EngineChunk.Absent()
+                            : new EngineChunk.Present(chunk.getSnapshotChunkIndex(), (byte[]) chunk.getOperation()),
+                    m.isSenderLeader(),
+                    m.getQuerySequenceNumber(),
+                    m.getFlowControlSequenceNumber());
+        } else if (message instanceof InstallSnapshotResponse m) {
+            return new EngineBody.InstallReply(
+                    m.getSnapshotIndex(),
+                    m.getRequestedSnapshotChunkIndex(),
+                    m.getQuerySequenceNumber(),
+                    m.getFlowControlSequenceNumber());
         }
-        out.writeBool(message.isSenderLeader());
-        out.writeInt64(message.getQuerySequenceNumber());
-        out.writeInt64(message.getFlowControlSequenceNumber());
+        throw new IllegalArgumentException("no encoding for " + message);
     }
 
-    private static void write(InstallSnapshotResponse message, WireWriter out) {
-        out.writeInt8(SNAPSHOT_RESPONSE);
-        out.writeInt64(message.getSnapshotIndex());
-        out.writeInt32(message.getRequestedSnapshotChunkIndex());
-        out.writeInt64(message.getQuerySequenceNumber());
-        out.writeInt64(message.getFlowControlSequenceNumber());
-    }
-
-    private record Decoder(RaftEndpoint sender, int term, WireReader in) {
-        RaftMessage message() {
-            byte type = in.readInt8();
-            return switch (type) {
-                case PRE_VOTE -> preVote();
-                case PRE_VOTE_RESPONSE -> preVoteResponse();
-                case VOTE -> vote();
-                case VOTE_RESPONSE -> voteResponse();
-                case APPEND -> append();
-                case APPEND_SUCCESS -> appendSuccess();
-                case APPEND_FAILURE -> appendFailure();
-                case SNAPSHOT -> snapshot();
-                case SNAPSHOT_RESPONSE -> snapshotResponse();
-                default -> throw Codec.unknown("Raft message", type);
-            };
-        }
-
-        private RaftMessage preVote() {
+    private static RaftMessage message(RaftEndpoint sender, int term, EngineBody body) {
+        if (body instanceof EngineBody.PreVote m) {
             return Model.FACTORY
                     .createPreVoteRequestBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setLastLogTerm(in.readInt32())
-                    .setLastLogIndex(in.readInt64())
+                    .setLastLogTerm(m.lastLogTerm())
+                    .setLastLogIndex(m.lastLogIndex())
                     .build();
-        }
-
-        private RaftMessage preVoteResponse() {
+        } else if (body instanceof EngineBody.PreVoteReply m) {
             return Model.FACTORY
                     .createPreVoteResponseBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setGranted(in.readBool())
+                    .setGranted(m.granted())
                     .build();
-        }
-
-        private RaftMessage vote() {
+        } else if (body instanceof EngineBody.Vote m) {
             return Model.FACTORY
                     .createVoteRequestBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setLastLogTerm(in.readInt32())
-                    .setLastLogIndex(in.readInt64())
-                    .setSticky(in.readBool())
+                    .setLastLogTerm(m.lastLogTerm())
+                    .setLastLogIndex(m.lastLogIndex())
+                    .setSticky(m.sticky())
                     .build();
-        }
-
-        private RaftMessage voteResponse() {
+        } else if (body instanceof EngineBody.VoteReply m) {
             return Model.FACTORY
                     .createVoteResponseBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setGranted(in.readBool())
+                    .setGranted(m.granted())
                     .build();
-        }
-
-        private RaftMessage append() {
+        } else if (body instanceof EngineBody.Append m) {
             return Model.FACTORY
                     .createAppendEntriesRequestBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setPreviousLogTerm(in.readInt32())
-                    .setPreviousLogIndex(in.readInt64())
-                    .setCommitIndex(in.readInt64())
-                    .setQuerySequenceNumber(in.readInt64())
-                    .setFlowControlSequenceNumber(in.readInt64())
-                    .setLogEntries(Codec.list(
-                            in, each -> Model.entry(each.readInt64(), each.readInt32(), Model.readOperation(each))))
+                    .setPreviousLogTerm(m.previousLogTerm())
+                    .setPreviousLogIndex(m.previousLogIndex())
+                    .setCommitIndex(m.commitIndex())
+                    .setQuerySequenceNumber(m.query())
+                    .setFlowControlSequenceNumber(m.flow())
+                    .setLogEntries(Codec.map(
+                            m.entries(),
+                            each -> Model.entry(each.index(), each.term(), Model.operation(each.operation()))))
                     .build();
-        }
-
-        private RaftMessage appendSuccess() {
+        } else if (body instanceof EngineBody.AppendSuccess m) {
             return Model.FACTORY
                     .createAppendEntriesSuccessResponseBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setLastLogIndex(in.readInt64())
-                    .setQuerySequenceNumber(in.readInt64())
-                    .setFlowControlSequenceNumber(in.readInt64())
+                    .setLastLogIndex(m.lastLogIndex())
+                    .setQuerySequenceNumber(m.query())
+                    .setFlowControlSequenceNumber(m.flow())
                     .build();
-        }
-
-        private RaftMessage appendFailure() {
+        } else if (body instanceof EngineBody.AppendFailure m) {
             return Model.FACTORY
                     .createAppendEntriesFailureResponseBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setExpectedNextIndex(in.readInt64())
-                    .setQuerySequenceNumber(in.readInt64())
-                    .setFlowControlSequenceNumber(in.readInt64())
+                    .setExpectedNextIndex(m.expectedNextIndex())
+                    .setQuerySequenceNumber(m.query())
+                    .setFlowControlSequenceNumber(m.flow())
                     .build();
-        }
-
-        private RaftMessage snapshot() {
-            long index = in.readInt64();
-            int snapshotTerm = in.readInt32();
-            RaftGroupMembersView members = Model.view(Members.read(in));
-            int count = in.readInt32();
-            SnapshotChunk chunk = in.readBool()
-                    ? Model.chunk(index, snapshotTerm, members, count, in.readInt32(), Codec.bytes(in))
-                    : null;
-            return Model.FACTORY
-                    .createInstallSnapshotRequestBuilder()
-                    .setGroupId(Model.GROUP)
-                    .setSender(sender)
-                    .setTerm(term)
-                    .setSenderLeader(in.readBool())
-                    .setQuerySequenceNumber(in.readInt64())
-                    .setFlowControlSequenceNumber(in.readInt64())
-                    .setSnapshotIndex(index)
-                    .setSnapshotTerm(snapshotTerm)
-                    .setGroupMembersView(members)
-                    .setTotalSnapshotChunkCount(count)
-                    .setSnapshotChunk(chunk)
-                    .setSnapshottedMembers(List.of(sender))
-                    .build();
-        }
-
-        private RaftMessage snapshotResponse() {
+        } else if (body instanceof EngineBody.InstallReply m) {
             return Model.FACTORY
                     .createInstallSnapshotResponseBuilder()
                     .setGroupId(Model.GROUP)
                     .setSender(sender)
                     .setTerm(term)
-                    .setSnapshotIndex(in.readInt64())
-                    .setRequestedSnapshotChunkIndex(in.readInt32())
-                    .setQuerySequenceNumber(in.readInt64())
-                    .setFlowControlSequenceNumber(in.readInt64())
+                    .setSnapshotIndex(m.snapshotIndex())
+                    .setRequestedSnapshotChunkIndex(m.requestedChunk())
+                    .setQuerySequenceNumber(m.query())
+                    .setFlowControlSequenceNumber(m.flow())
                     .build();
         }
+        return install(sender, term, (EngineBody.Install) body);
+    }
+
+    private static RaftMessage install(RaftEndpoint sender, int term, EngineBody.Install m) {
+        RaftGroupMembersView members = Model.view(Members.of(m.members()));
+        SnapshotChunk chunk = m.chunk() instanceof EngineChunk.Present present
+                ? Model.chunk(
+                        m.snapshotIndex(), m.snapshotTerm(), members, m.chunkCount(), present.number(), present.bytes())
+                : null;
+        return Model.FACTORY
+                .createInstallSnapshotRequestBuilder()
+                .setGroupId(Model.GROUP)
+                .setSender(sender)
+                .setTerm(term)
+                .setSenderLeader(m.senderLeads())
+                .setQuerySequenceNumber(m.query())
+                .setFlowControlSequenceNumber(m.flow())
+                .setSnapshotIndex(m.snapshotIndex())
+                .setSnapshotTerm(m.snapshotTerm())
+                .setGroupMembersView(members)
+                .setTotalSnapshotChunkCount(m.chunkCount())
+                .setSnapshotChunk(chunk)
+                .setSnapshottedMembers(List.of(sender))
+                .build();
     }
 }

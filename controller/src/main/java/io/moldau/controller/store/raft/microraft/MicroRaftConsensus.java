@@ -13,12 +13,11 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.transport.Transport;
-import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.Members;
 import io.moldau.controller.store.raft.QuorumContext;
-import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.wire.InvalidFrameException;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,8 +96,8 @@ public final class MicroRaftConsensus implements Consensus {
     }
 
     /** The command in a stored entry; empty for the engine's own entries. */
-    public static Optional<byte[]> commandOf(RaftStorage.Entry entry) {
-        return Codec.decode(entry.data(), Model::readOperation) instanceof byte[] command && command.length > 0
+    public static Optional<byte[]> commandOf(StorageChange.Entry entry) {
+        return Model.operation(entry) instanceof byte[] command && command.length > 0
                 ? Optional.of(command)
                 : Optional.empty();
     }

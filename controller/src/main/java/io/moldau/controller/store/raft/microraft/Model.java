@@ -13,9 +13,9 @@ import io.moldau.config.HostPort;
 import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.Members;
+import io.moldau.protocol.message.quorum.EngineOperation;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.wire.Uuid;
-import io.moldau.protocol.wire.WireReader;
-import io.moldau.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -124,28 +124,31 @@ final class Model {
                 .build();
     }
 
-    /** Writes the operation of an entry: a command, or a membership change. */
-    static void writeOperation(Object operation, WireWriter out) {
-        out.writeBool(operation instanceof byte[]);
-        if (operation instanceof UpdateRaftGroupMembersOp change) {
-            members(0, change.getMembers(), change.getVotingMembers()).write(out);
-            member(change.getEndpoint()).write(out);
-            out.writeCompactString(change.getMode().name());
-        } else {
-            out.writeBytes((byte[]) operation);
-        }
+    /** The operation of an entry: a command, or a membership change. */
+    static EngineOperation data(Object operation) {
+        return operation instanceof UpdateRaftGroupMembersOp change
+                ? new EngineOperation.ChangeMembers(
+                        members(0, change.getMembers(), change.getVotingMembers())
+                                .data(),
+                        member(change.getEndpoint()).data(),
+                        change.getMode().name())
+                : new EngineOperation.Apply((byte[]) operation);
     }
 
-    static Object readOperation(WireReader in) {
-        if (in.readBool()) {
-            return Codec.bytes(in);
+    static Object operation(StorageChange.Entry stored) {
+        return operation(Codec.decode(stored.data(), EngineOperation::read));
+    }
+
+    static Object operation(EngineOperation data) {
+        if (!(data instanceof EngineOperation.ChangeMembers change)) {
+            return ((EngineOperation.Apply) data).command();
         }
-        Members members = Members.read(in);
+        Members members = Members.of(change.members());
         return FACTORY.createUpdateRaftGroupMembersOpBuilder()
                 .setMembers(endpoints(members.all()))
                 .setVotingMembers(endpoints(members.voters()))
-                .setEndpoint(endpoint(Member.read(in)))
-                .setMode(Codec.constant(in, MembershipChangeMode.class))
+                .setEndpoint(endpoint(Member.of(change.member())))
+                .setMode(Codec.constant(change.mode(), MembershipChangeMode.class))
                 .build();
     }
 }

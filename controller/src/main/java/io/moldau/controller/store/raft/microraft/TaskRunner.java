@@ -2,8 +2,8 @@ package io.moldau.controller.store.raft.microraft;
 
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
-import io.moldau.controller.store.raft.RaftStorage;
 import io.moldau.controller.store.raft.StorageWriter;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
@@ -82,7 +82,7 @@ final class TaskRunner implements RaftNodeExecutor {
     private void runTasks() {
         while (!tasks.isEmpty() && !lifetime.hasEnded()) {
             tasks.remove().run();
-            List<RaftStorage.Change> changes = store.drain();
+            List<StorageChange> changes = store.drain();
             if (lifetime.hasEnded()) {
                 return;
             } else if (!changes.isEmpty()) {

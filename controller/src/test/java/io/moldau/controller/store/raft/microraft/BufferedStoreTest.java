@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.raft.Member;
 import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.StorageChange;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,7 @@ class BufferedStoreTest {
     private static final Member CANDIDATE = new Member(2, new Uuid(0, 2), new HostPort("b2", 9092));
 
     private final BufferedStore store = new BufferedStore(
-            new RaftStorage.Stored(new byte[0], new RaftStorage.Vote(4, RaftStorage.Vote.NOBODY), null, List.of()));
+            new RaftStorage.Stored(new byte[0], new StorageChange.Vote(4, RaftStorage.NOBODY), null, List.of()));
 
     private void voteIn(int term) {
         store.persistAndFlushTerm(Model.FACTORY
@@ -30,7 +31,7 @@ class BufferedStoreTest {
     void aVoteIsStoredOnceInTheStoredTermOrALaterOne(int term) {
         voteIn(term);
         assertThat(store.owesFlush()).isTrue();
-        assertThat(store.drain()).containsExactly(new RaftStorage.Vote(term, CANDIDATE.id()));
+        assertThat(store.drain()).containsExactly(new StorageChange.Vote(term, CANDIDATE.id()));
 
         voteIn(term);
         assertThat(store.owesFlush()).isFalse();

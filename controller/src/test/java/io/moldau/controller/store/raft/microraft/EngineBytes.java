@@ -3,9 +3,8 @@ package io.moldau.controller.store.raft.microraft;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.RaftMessage;
-import io.moldau.controller.store.raft.Codec;
 import io.moldau.controller.store.raft.Member;
-import io.moldau.controller.store.raft.RaftStorage;
+import io.moldau.protocol.message.quorum.StorageChange;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,8 +21,8 @@ public final class EngineBytes {
     }
 
     /** The voters that an entry names; empty unless it is a membership change. */
-    public static Optional<List<Member>> voters(RaftStorage.Entry entry) {
-        return Codec.decode(entry.data(), Model::readOperation) instanceof UpdateRaftGroupMembersOp change
+    public static Optional<List<Member>> voters(StorageChange.Entry entry) {
+        return Model.operation(entry) instanceof UpdateRaftGroupMembersOp change
                 ? Optional.of(Model.members(entry.index(), change.getMembers(), change.getVotingMembers())
                         .voters())
                 : Optional.empty();
