@@ -2,7 +2,7 @@ package io.moldau.sim;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
-import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Role;

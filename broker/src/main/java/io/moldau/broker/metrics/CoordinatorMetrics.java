@@ -3,7 +3,7 @@ package io.moldau.broker.metrics;
 import io.moldau.broker.coordinator.CoordinatorStatus;
 import io.moldau.broker.coordinator.Recovery;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
-import io.moldau.broker.coordinator.group.GroupMetric;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;

@@ -3,7 +3,7 @@ package io.moldau.cli.coordinator;
 import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
-import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.cli.common.ClusterOptions;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;

@@ -2,9 +2,9 @@ package io.moldau.broker.api.group;
 
 import io.moldau.broker.coordinator.CoordinatorCalls;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.coordinator.group.GroupCaller;
-import io.moldau.broker.coordinator.group.GroupIds;
 import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.coordinator.group.common.GroupCaller;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.security.acl.Access;

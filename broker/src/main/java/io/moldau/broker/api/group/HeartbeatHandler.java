@@ -27,7 +27,7 @@ public final class HeartbeatHandler implements ApiHandler<HeartbeatRequest> {
     public void handle(Request request, HeartbeatRequest message) {
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.heartbeat(message, request::respond),
+                shard -> shard.classic().heartbeat(message, request::respond),
                 error -> request.respond(failed(error)));
     }
 

@@ -27,7 +27,7 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequest> {
     public void handle(Request request, JoinGroupRequest message) {
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.join(message, GroupCalls.caller(request), request::respond),
+                shard -> shard.classic().join(message, GroupCalls.caller(request), request::respond),
                 error -> request.respond(failed(error)));
         request.parked();
     }

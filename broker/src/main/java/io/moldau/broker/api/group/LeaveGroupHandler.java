@@ -27,7 +27,7 @@ public final class LeaveGroupHandler implements ApiHandler<LeaveGroupRequest> {
     public void handle(Request request, LeaveGroupRequest message) {
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.leave(message, GroupCalls.caller(request), request::respond),
+                shard -> shard.classic().leave(message, GroupCalls.caller(request), request::respond),
                 error -> request.respond(failed(error)));
     }
 

@@ -27,7 +27,7 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequest> {
     public void handle(Request request, SyncGroupRequest message) {
         calls.callMembers(
                 message.groupId(),
-                shard -> shard.sync(message, GroupCalls.caller(request), request::respond),
+                shard -> shard.classic().sync(message, GroupCalls.caller(request), request::respond),
                 error -> request.respond(failed(error)));
         request.parked();
     }

@@ -1,5 +1,9 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Loop;
@@ -47,11 +51,7 @@ final class ExpirySweep {
     }
 
     private void sweep() {
-        groups.all().forEach(group -> {
-            if (group.state() instanceof Empty empty) {
-                empty.store();
-            }
-        });
+        groups.all().forEach(Group::retryStoring);
         long nowMs = context.clock().wallMs();
         walk(
                 context.stored().groupIds().iterator(),

@@ -3,6 +3,8 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.CoordinatorKind;
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.RecordFormat;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;

@@ -1,11 +1,17 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.OffsetDeleteRequest;
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestPartition;
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
@@ -13,12 +19,12 @@ import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 import io.moldau.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTopic;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +59,8 @@ final class GroupDeletions {
         delete(tombstones(id, pending), error -> reply.accept(GroupErrors.ofStoring(error)));
         if (group != null && !context.stored().contains(id)) {
             // A pending member is not a member yet; it will join a new group.
-            groups.delete(group);
+            groups.remove(id, group);
+            group.end(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
@@ -94,18 +101,22 @@ final class GroupDeletions {
             return;
         }
         Group group = groups.findWithMembers(id);
-        if (group != null && !group.generation().protocolType().equals(Subscriptions.CONSUMER)) {
+        if (group != null && !group.summary().protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE)) {
             reply.accept(refusal(ErrorCode.NON_EMPTY_GROUP));
             return;
         }
-        Set<String> subscribed = group == null ? Set.of() : group.generation().subscribedTopics();
+        Set<String> subscribed = new HashSet<>();
         Set<GroupRecord> records = new LinkedHashSet<>();
         OffsetTable table = context.stored().offsets(id);
         for (OffsetDeleteRequestTopic topic : request.topics()) {
+            if (group != null && group.subscribesTo(topic.name())) {
+                subscribed.add(topic.name());
+                continue;
+            }
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
                 boolean exists = table.get(topic.name(), partition.partitionIndex()) != null
                         || context.stored().isUnstable(id, topic.name(), partition.partitionIndex());
-                if (exists && !isConsumed(topic.name(), subscribed)) {
+                if (exists) {
                     records.add(new OffsetTombstone(id, topic.name(), partition.partitionIndex()));
                 }
             }
@@ -115,28 +126,18 @@ final class GroupDeletions {
                 error -> reply.accept(answer(request, subscribed, GroupErrors.ofStoring(error))));
     }
 
-    /**
-     * Whether a member may consume the topic.
-     *
-     * @param subscribed the topics of all members, null if unknown
-     */
-    private static boolean isConsumed(String topic, @Nullable Set<String> subscribed) {
-        return subscribed == null || subscribed.contains(topic);
-    }
-
     private static OffsetDeleteResponse refusal(ErrorCode error) {
         return OffsetDeleteResponse.builder().errorCode(error.code()).build();
     }
 
-    private static OffsetDeleteResponse answer(
-            OffsetDeleteRequest request, @Nullable Set<String> subscribed, ErrorCode error) {
+    private static OffsetDeleteResponse answer(OffsetDeleteRequest request, Set<String> subscribed, ErrorCode error) {
         if (error != ErrorCode.NONE) {
             return refusal(error);
         }
         List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
         for (OffsetDeleteRequestTopic topic : request.topics()) {
             ErrorCode clientError =
-                    isConsumed(topic.name(), subscribed) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+                    subscribed.contains(topic.name()) ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
             List<OffsetDeleteResponsePartition> partitions = topic.partitions().stream()
                     .map(partition -> new OffsetDeleteResponsePartition(partition.partitionIndex(), clientError.code()))
                     .toList();

@@ -1,6 +1,12 @@
 package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
@@ -81,7 +87,7 @@ final class GroupOffsets {
         }
         Group group = groups.find(request.groupId());
         if (group != null) {
-            return group.state().commit(request, inTransaction);
+            return group.validateCommit(request, inTransaction);
         }
         if (request.generationIdOrMemberEpoch() < 0) {
             return ErrorCode.NONE;

@@ -2,16 +2,13 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.ActiveCoordinator;
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.coordinator.group.classic.ClassicGroups;
+import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
-import io.moldau.protocol.message.HeartbeatRequest;
-import io.moldau.protocol.message.HeartbeatResponse;
-import io.moldau.protocol.message.JoinGroupRequest;
-import io.moldau.protocol.message.JoinGroupResponse;
-import io.moldau.protocol.message.LeaveGroupRequest;
-import io.moldau.protocol.message.LeaveGroupRequest.MemberIdentity;
-import io.moldau.protocol.message.LeaveGroupResponse;
-import io.moldau.protocol.message.LeaveGroupResponse.MemberResponse;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import io.moldau.protocol.message.OffsetCommitResponse;
@@ -19,9 +16,6 @@ import io.moldau.protocol.message.OffsetDeleteRequest;
 import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
-import io.moldau.protocol.message.SyncGroupRequest;
-import io.moldau.protocol.message.SyncGroupResponse;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +31,8 @@ import java.util.function.Consumer;
 public final class GroupShard implements ActiveCoordinator {
 
     private final ShardContext context;
-    private final Groups groups;
+    private final Groups groups = new Groups();
+    private final ClassicGroups classic;
     private final GroupOffsets offsets;
     private final GroupDeletions deletions;
     private final GroupViews views;
@@ -45,7 +40,7 @@ public final class GroupShard implements ActiveCoordinator {
 
     GroupShard(ShardContext context) {
         this.context = context;
-        this.groups = new Groups(context);
+        this.classic = new ClassicGroups(context, groups);
         OffsetExpiry expiry = new OffsetExpiry(context, groups);
         this.deletions = new GroupDeletions(context, groups, expiry);
         this.views = new GroupViews(context, groups);
@@ -55,85 +50,13 @@ public final class GroupShard implements ActiveCoordinator {
 
     /** Loads the groups that have members, and starts to expire offsets. */
     void begin() {
-        groups.restore();
+        classic.restore();
         sweep.start();
     }
 
-    /** Handles JoinGroup; the response may take as long as a rebalance. */
-    public void join(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroupResponse> reply) {
-        context.loop().assertOnLoop();
-        JoinCall call = new JoinCall(request, caller, reply);
-        int timeoutMs = request.sessionTimeoutMs();
-        if (!GroupIds.mayHaveMembers(request.groupId())) {
-            call.refuse(ErrorCode.INVALID_GROUP_ID);
-        } else if (timeoutMs < context.config().minSessionTimeoutMs()
-                || timeoutMs > context.config().maxSessionTimeoutMs()) {
-            call.refuse(ErrorCode.INVALID_SESSION_TIMEOUT);
-        } else if (!request.memberId().isEmpty() && groups.find(request.groupId()) == null) {
-            call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
-        } else {
-            Group group = groups.findOrCreate(request.groupId());
-            group.state().join(call);
-            group.state().maybeAdvance();
-        }
-    }
-
-    /** Handles SyncGroup; the response may wait for the leader's assignments. */
-    public void sync(SyncGroupRequest request, GroupCaller caller, Consumer<SyncGroupResponse> reply) {
-        context.loop().assertOnLoop();
-        SyncCall call = new SyncCall(request, caller.apiVersion(), reply);
-        Group group = groups.find(request.groupId());
-        if (!GroupIds.mayHaveMembers(request.groupId())) {
-            call.refuse(ErrorCode.INVALID_GROUP_ID);
-        } else if (group == null) {
-            call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
-        } else {
-            group.state().sync(call);
-        }
-    }
-
-    /** Handles Heartbeat, whose response tells a member to join again when a rebalance has begun. */
-    public void heartbeat(HeartbeatRequest request, Consumer<HeartbeatResponse> reply) {
-        context.loop().assertOnLoop();
-        Group group = groups.find(request.groupId());
-        ErrorCode error;
-        if (!GroupIds.mayHaveMembers(request.groupId())) {
-            error = ErrorCode.INVALID_GROUP_ID;
-        } else {
-            error = group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().heartbeat(request);
-        }
-        reply.accept(HeartbeatResponse.builder().errorCode(error.code()).build());
-    }
-
-    /** Handles LeaveGroup, of one member up to version 2 and of any number after. */
-    public void leave(LeaveGroupRequest request, GroupCaller caller, Consumer<LeaveGroupResponse> reply) {
-        context.loop().assertOnLoop();
-        if (!GroupIds.mayHaveMembers(request.groupId())) {
-            reply.accept(LeaveGroupResponse.builder()
-                    .errorCode(ErrorCode.INVALID_GROUP_ID.code())
-                    .build());
-            return;
-        }
-        if (caller.apiVersion() < LeaveGroupRequest.MEMBERS_SINCE) {
-            MemberIdentity only =
-                    MemberIdentity.builder().memberId(request.memberId()).build();
-            reply.accept(LeaveGroupResponse.builder()
-                    .errorCode(leave(request.groupId(), only).code())
-                    .build());
-            return;
-        }
-        List<MemberResponse> responses = new ArrayList<>(request.members().size());
-        for (MemberIdentity each : request.members()) {
-            ErrorCode error = leave(request.groupId(), each);
-            responses.add(new MemberResponse(each.memberId(), each.groupInstanceId(), error.code()));
-        }
-        reply.accept(LeaveGroupResponse.builder().members(responses).build());
-    }
-
-    /** Looks up the group for each member, because the one before may have been the last member. */
-    private ErrorCode leave(String groupId, MemberIdentity member) {
-        Group group = groups.find(groupId);
-        return group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.state().leave(member);
+    /** Handles the requests of the members of classic groups. */
+    public ClassicGroups classic() {
+        return classic;
     }
 
     /** Handles OffsetCommit, with or without a member. */

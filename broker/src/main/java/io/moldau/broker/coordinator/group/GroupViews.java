@@ -1,11 +1,13 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.classic.ClassicGroups;
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
-import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
-import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,13 +17,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Lists and describes groups for administrators: those in memory, and those that are only in the log. */
 final class GroupViews {
-
-    private static final String TYPE = "classic";
-    private static final byte[] NO_BYTES = {};
 
     private final ShardContext context;
     private final Groups groups;
@@ -40,15 +38,12 @@ final class GroupViews {
     List<ListedGroup> list(List<String> states, List<String> types) {
         Set<String> typeFilter = inLowerCase(types);
         Set<String> stateFilter = inLowerCase(states);
-        if (!matches(TYPE, typeFilter)) {
-            return List.of();
-        }
         Set<String> ids = ids();
         List<ListedGroup> listed = new ArrayList<>(ids.size());
         for (String id : ids) {
-            String state = state(id);
-            if (matches(state, stateFilter)) {
-                listed.add(new ListedGroup(id, protocolType(id), state, TYPE));
+            ListedGroup group = summary(id);
+            if (matches(group.groupType(), typeFilter) && matches(group.groupState(), stateFilter)) {
+                listed.add(group);
             }
         }
         return listed;
@@ -56,7 +51,7 @@ final class GroupViews {
 
     private Set<String> ids() {
         Set<String> ids = new HashSet<>(context.stored().groupIds());
-        groups.all().forEach(group -> ids.add(group.id()));
+        groups.all().forEach(group -> ids.add(group.summary().groupId()));
         return ids;
     }
 
@@ -69,7 +64,7 @@ final class GroupViews {
     private int generation(String id) {
         Group group = groups.find(id);
         if (group != null) {
-            return group.generation().number();
+            return group.epoch();
         }
         StoredGroup stored = context.stored().group(id);
         return stored == null ? 0 : stored.generation();
@@ -90,11 +85,12 @@ final class GroupViews {
         Map<String, Integer> byState = new HashMap<>();
         int loaded = 0;
         for (Group group : groups.all()) {
-            byState.merge(group.state().name(), 1, Integer::sum);
-            loaded += context.stored().contains(group.id()) ? 1 : 0;
+            ListedGroup summary = group.summary();
+            byState.merge(summary.groupState(), 1, Integer::sum);
+            loaded += context.stored().contains(summary.groupId()) ? 1 : 0;
         }
         // Groups that are only in the log have no members.
-        byState.merge(Empty.NAME, context.stored().groupCount() - loaded, Integer::sum);
+        byState.merge(Group.EMPTY, context.stored().groupCount() - loaded, Integer::sum);
         return new GroupCounts(byState, context.stored().offsetCount());
     }
 
@@ -106,53 +102,27 @@ final class GroupViews {
         return filter.isEmpty() || filter.contains(word.toLowerCase(Locale.ROOT));
     }
 
-    private String state(String id) {
+    private ListedGroup summary(String id) {
         Group group = groups.find(id);
         if (group != null) {
-            return group.state().name();
+            return group.summary();
         }
-        return context.stored().contains(id) ? Empty.NAME : Dead.NAME;
-    }
-
-    private String protocolType(String id) {
-        Group group = groups.find(id);
         StoredGroup stored = context.stored().group(id);
-        if (group != null) {
-            return group.generation().protocolType();
-        }
-        return stored == null ? "" : stored.protocolType();
+        String state = context.stored().contains(id) ? Group.EMPTY : Group.DEAD;
+        return new ListedGroup(id, stored == null ? "" : stored.protocolType(), state, ClassicGroups.TYPE);
     }
 
-    /**
-     * Describes a group; an unknown group is Dead. Metadata and assignments are included only while the group is
-     * stable.
-     */
+    /** Describes a group; an unknown group is Dead. */
     DescribedGroup describe(String id) {
         Group group = groups.find(id);
-        String protocol = group != null && group.state() instanceof Stable
-                ? group.generation().protocol()
-                : null;
-        List<DescribedGroupMember> members = new ArrayList<>();
         if (group != null) {
-            group.members().all().forEach(member -> members.add(member(member, protocol)));
+            return group.describe();
         }
+        ListedGroup summary = summary(id);
         return DescribedGroup.builder()
-                .errorCode(ErrorCode.NONE.code())
                 .groupId(id)
-                .groupState(state(id))
-                .protocolType(protocolType(id))
-                .protocolData(protocol == null ? "" : protocol)
-                .members(members)
+                .groupState(summary.groupState())
+                .protocolType(summary.protocolType())
                 .build();
-    }
-
-    private static DescribedGroupMember member(Member member, @Nullable String protocol) {
-        return new DescribedGroupMember(
-                member.id(),
-                member.instanceId(),
-                member.clientId(),
-                member.clientHost(),
-                protocol == null ? NO_BYTES : member.metadata(protocol),
-                protocol == null ? NO_BYTES : member.assignment());
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
@@ -9,7 +12,7 @@ import io.moldau.broker.coordinator.group.record.StoredGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +36,8 @@ final class OffsetExpiry {
     List<GroupRecord> expired(String id, long nowMs) {
         Group group = groups.findWithMembers(id);
         if (group != null) {
-            Set<String> subscribed = group.generation().subscribedTopics();
-            return group.state() instanceof Stable && subscribed != null
-                    ? expired(id, subscribed, CommittedOffset::commitTimestampMs, nowMs)
+            return group.letsOffsetsExpire()
+                    ? expired(id, group::subscribesTo, CommittedOffset::commitTimestampMs, nowMs)
                     : List.of();
         }
         StoredGroup stored = context.stored().group(id);
@@ -44,7 +46,7 @@ final class OffsetExpiry {
             // empty.
             return List.of();
         }
-        return withGroup(id, expired(id, Set.of(), retainedSince(stored), nowMs));
+        return withGroup(id, expired(id, topic -> false, retainedSince(stored), nowMs));
     }
 
     /**
@@ -111,11 +113,11 @@ final class OffsetExpiry {
     }
 
     private List<GroupRecord> expired(
-            String id, Set<String> subscribed, ToLongFunction<CommittedOffset> sinceMs, long nowMs) {
+            String id, Predicate<String> subscribed, ToLongFunction<CommittedOffset> sinceMs, long nowMs) {
         List<GroupRecord> expired = new ArrayList<>(0);
         long retentionMs = context.config().offsetRetentionMs();
         context.stored().offsets(id).topics().forEach((topic, offsets) -> {
-            if (!subscribed.contains(topic)) {
+            if (!subscribed.test(topic)) {
                 offsets.forEach((partition, offset) -> {
                     if (offset.isExpired(sinceMs.applyAsLong(offset), retentionMs, nowMs)
                             && !context.stored().isUnstable(id, topic, partition)) {

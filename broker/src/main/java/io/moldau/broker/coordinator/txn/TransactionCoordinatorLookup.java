@@ -1,6 +1,6 @@
 package io.moldau.broker.coordinator.txn;
 
-import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.metadata.TopicMetadata;

@@ -1,6 +1,6 @@
 package io.moldau.broker.maintenance.recover;
 
-import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.config.TopicConfig;
 import io.moldau.config.TopicCreationConfig;

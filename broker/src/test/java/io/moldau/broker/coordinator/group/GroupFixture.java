@@ -22,28 +22,28 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A group coordinator over a log in memory, in virtual time. */
-final class GroupFixture {
+public final class GroupFixture {
 
-    static final int DELAY_MS = 3_000;
-    static final int RETENTION_CHECK_MS = 600_000;
-    static final long RETENTION_MS = 7 * 86_400_000L;
-    static final String GROUP = "crew";
+    public static final int DELAY_MS = 3_000;
+    public static final int RETENTION_CHECK_MS = 600_000;
+    public static final long RETENTION_MS = 7 * 86_400_000L;
+    public static final String GROUP = "crew";
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualLoop loop = scheduler.loop("groups");
-    final GroupConfig config;
+    public final ManualScheduler scheduler = new ManualScheduler();
+    public final ManualLoop loop = scheduler.loop("groups");
+    public final GroupConfig config;
     private final SplittableRandom random = new SplittableRandom(1);
 
     private final GroupRecordFormat format = new GroupRecordFormat();
-    FakeJournal<GroupRecord> journal;
-    StoredGroups state = new StoredGroups();
-    GroupShard shard;
+    public FakeJournal<GroupRecord> journal;
+    public StoredGroups state = new StoredGroups();
+    public GroupShard shard;
 
-    GroupFixture() {
+    public GroupFixture() {
         this(Integer.MAX_VALUE);
     }
 
-    GroupFixture(int maxSize) {
+    public GroupFixture(int maxSize) {
         config = new GroupConfig(DELAY_MS, 6_000, 1_800_000, maxSize, 16, RETENTION_MS, RETENTION_CHECK_MS);
         journal = new FakeJournal<>(format, state);
         shard = begin();
@@ -57,57 +57,57 @@ final class GroupFixture {
     }
 
     /** Stops the coordinator, and starts another one on the same log. */
-    void failOver() {
+    public void failOver() {
         loop.call(shard::end);
         failOverTo(journal.log());
     }
 
     /** Starts another coordinator on this log, without stopping the one before. */
-    void failOverTo(List<GroupRecord> log) {
+    public void failOverTo(List<GroupRecord> log) {
         state = new StoredGroups();
         journal = new FakeJournal<>(format, state, log);
         shard = begin();
     }
 
-    TestMember member(String clientId) {
+    public TestMember member(String clientId) {
         return new TestMember(this, clientId, null);
     }
 
-    TestMember staticMember(String instanceId) {
+    public TestMember staticMember(String instanceId) {
         return new TestMember(this, "client", instanceId);
     }
 
-    DescribedGroup describe() {
+    public DescribedGroup describe() {
         Reply<DescribedGroup> described = new Reply<>();
         loop.call(() -> shard.describe(GROUP, described));
         return described.get();
     }
 
-    String state() {
+    public String state() {
         return describe().groupState();
     }
 
-    ErrorCode deleteGroup() {
+    public ErrorCode deleteGroup() {
         Reply<ErrorCode> deleted = new Reply<>();
         loop.call(() -> shard.deleteGroup(GROUP, deleted));
         return deleted.get();
     }
 
     /** Commits without being a member. */
-    ErrorCode commitSimply(String topic, int partition, long offset) {
+    public ErrorCode commitSimply(String topic, int partition, long offset) {
         return onlyError(commit(OffsetCommitRequest.builder()
                 .groupId(GROUP)
                 .topics(List.of(topic(topic, partition, offset, "")))
                 .build()));
     }
 
-    Reply<OffsetCommitResponse> commit(OffsetCommitRequest request) {
+    public Reply<OffsetCommitResponse> commit(OffsetCommitRequest request) {
         Reply<OffsetCommitResponse> reply = new Reply<>();
         loop.call(() -> shard.commitOffsets(request, reply));
         return reply;
     }
 
-    static OffsetCommitRequestTopic topic(String topic, int partition, long offset, @Nullable String metadata) {
+    public static OffsetCommitRequestTopic topic(String topic, int partition, long offset, @Nullable String metadata) {
         return new OffsetCommitRequestTopic(
                 topic,
                 List.of(OffsetCommitRequestPartition.builder()
@@ -117,12 +117,12 @@ final class GroupFixture {
                         .build()));
     }
 
-    static ErrorCode onlyError(Reply<OffsetCommitResponse> reply) {
+    public static ErrorCode onlyError(Reply<OffsetCommitResponse> reply) {
         return ErrorCode.of(reply.get().topics().get(0).partitions().get(0).errorCode());
     }
 
     /** The committed offset of a partition, or −1. */
-    long committed(String topic, int partition) {
+    public long committed(String topic, int partition) {
         OffsetFetchRequestGroup asked = OffsetFetchRequestGroup.builder()
                 .groupId(GROUP)
                 .topics(List.of(new OffsetFetchRequestTopics(topic, List.of(partition))))
@@ -130,7 +130,7 @@ final class GroupFixture {
         return fetch(asked).get().topics().get(0).partitions().get(0).committedOffset();
     }
 
-    Reply<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup request) {
+    public Reply<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup request) {
         Reply<OffsetFetchResponseGroup> reply = new Reply<>();
         loop.call(() -> shard.fetchOffsets(request, false, reply));
         return reply;

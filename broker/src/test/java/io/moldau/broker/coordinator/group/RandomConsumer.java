@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.JoinGroupResponse;
 import io.moldau.protocol.message.JoinGroupResponse.JoinGroupResponseMember;
@@ -105,7 +106,8 @@ final class RandomConsumer {
                     .assignments(member.leads() ? assignments() : List.of())
                     .build();
             Reply<SyncGroupResponse> reply = sync;
-            fixture.loop.call(() -> fixture.shard.sync(request, new GroupCaller(name, "/127.0.0.1", 5), reply));
+            fixture.loop.call(
+                    () -> fixture.shard.classic().sync(request, new GroupCaller(name, "/127.0.0.1", 5), reply));
         } else if (sync.isReceived()) {
             if (sync.get().errorCode() == ErrorCode.NONE.code()) {
                 stable = true;

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A callback that may run only once, and keeps what it received. */
-final class Reply<T> implements Consumer<T> {
+public final class Reply<T> implements Consumer<T> {
 
     private @Nullable T reply;
 
@@ -16,11 +16,11 @@ final class Reply<T> implements Consumer<T> {
         reply = next;
     }
 
-    boolean isReceived() {
+    public boolean isReceived() {
         return reply != null;
     }
 
-    T get() {
+    public T get() {
         if (reply == null) {
             throw new AssertionError("no reply");
         }

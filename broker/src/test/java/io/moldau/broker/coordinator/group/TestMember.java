@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ConsumerProtocolSubscription;
 import io.moldau.protocol.message.HeartbeatRequest;
@@ -23,33 +24,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client of a group: sends requests, and keeps what it needs of the responses. */
-final class TestMember {
+public final class TestMember {
 
-    static final int SESSION_MS = 10_000;
-    static final int REBALANCE_MS = 60_000;
+    public static final int SESSION_MS = 10_000;
+    public static final int REBALANCE_MS = 60_000;
 
     private final GroupFixture fixture;
     private final String clientId;
     private final @Nullable String instanceId;
 
-    int joinVersion = 9;
-    int sessionTimeoutMs = SESSION_MS;
-    int rebalanceTimeoutMs = REBALANCE_MS;
-    String protocolType = "consumer";
-    List<String> protocols = List.of("range");
-    byte[] metadata = subscription("orders");
+    public int joinVersion = 9;
+    public int sessionTimeoutMs = SESSION_MS;
+    public int rebalanceTimeoutMs = REBALANCE_MS;
+    public String protocolType = "consumer";
+    public List<String> protocols = List.of("range");
+    public byte[] metadata = subscription("orders");
 
-    String id = "";
-    int generation = -1;
-    String leader = "";
+    public String id = "";
+    public int generation = -1;
+    public String leader = "";
 
-    TestMember(GroupFixture fixture, String clientId, @Nullable String instanceId) {
+    public TestMember(GroupFixture fixture, String clientId, @Nullable String instanceId) {
         this.fixture = fixture;
         this.clientId = clientId;
         this.instanceId = instanceId;
     }
 
-    static byte[] subscription(String... topics) {
+    public static byte[] subscription(String... topics) {
         WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 64);
         out.writeInt16((short) 0);
         ConsumerProtocolSubscription.builder().topics(List.of(topics)).build().write(out, 0);
@@ -60,7 +61,7 @@ final class TestMember {
     }
 
     /** Sends JoinGroup with the current id. */
-    Reply<JoinGroupResponse> send() {
+    public Reply<JoinGroupResponse> send() {
         Reply<JoinGroupResponse> reply = new Reply<>();
         JoinGroupRequest request = JoinGroupRequest.builder()
                 .groupId(GroupFixture.GROUP)
@@ -74,12 +75,12 @@ final class TestMember {
                         .toList())
                 .build();
         GroupCaller caller = new GroupCaller(clientId, "/127.0.0.1", joinVersion);
-        fixture.loop.call(() -> fixture.shard.join(request, caller, reply));
+        fixture.loop.call(() -> fixture.shard.classic().join(request, caller, reply));
         return reply;
     }
 
     /** Joins as a client does: if it receives an id, it joins again with this id. */
-    Reply<JoinGroupResponse> join() {
+    public Reply<JoinGroupResponse> join() {
         Reply<JoinGroupResponse> reply = send();
         if (reply.isReceived() && error(reply) == ErrorCode.MEMBER_ID_REQUIRED) {
             id = reply.get().memberId();
@@ -88,12 +89,12 @@ final class TestMember {
         return reply;
     }
 
-    static ErrorCode error(Reply<JoinGroupResponse> reply) {
+    public static ErrorCode error(Reply<JoinGroupResponse> reply) {
         return ErrorCode.of(reply.get().errorCode());
     }
 
     /** Takes id, generation and leader from a response. */
-    JoinGroupResponse enter(Reply<JoinGroupResponse> reply) {
+    public JoinGroupResponse enter(Reply<JoinGroupResponse> reply) {
         JoinGroupResponse response = reply.get();
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw new AssertionError("not joined: " + response);
@@ -104,12 +105,12 @@ final class TestMember {
         return response;
     }
 
-    boolean leads() {
+    public boolean leads() {
         return id.equals(leader);
     }
 
     /** Sends SyncGroup, with an assignment for each of these members: see {@link #share}. */
-    Reply<SyncGroupResponse> sync(TestMember... assigned) {
+    public Reply<SyncGroupResponse> sync(TestMember... assigned) {
         Reply<SyncGroupResponse> reply = new Reply<>();
         List<SyncGroupRequestAssignment> assignments = new ArrayList<>();
         for (TestMember member : assigned) {
@@ -125,15 +126,15 @@ final class TestMember {
                 .assignments(assignments)
                 .build();
         GroupCaller caller = new GroupCaller(clientId, "/127.0.0.1", 5);
-        fixture.loop.call(() -> fixture.shard.sync(request, caller, reply));
+        fixture.loop.call(() -> fixture.shard.classic().sync(request, caller, reply));
         return reply;
     }
 
-    byte[] share(int ofGeneration) {
+    public byte[] share(int ofGeneration) {
         return (clientId + instanceId + "@" + ofGeneration).getBytes(StandardCharsets.UTF_8);
     }
 
-    ErrorCode heartbeat() {
+    public ErrorCode heartbeat() {
         Reply<HeartbeatResponse> reply = new Reply<>();
         HeartbeatRequest request = HeartbeatRequest.builder()
                 .groupId(GroupFixture.GROUP)
@@ -141,11 +142,11 @@ final class TestMember {
                 .memberId(id)
                 .groupInstanceId(instanceId)
                 .build();
-        fixture.loop.call(() -> fixture.shard.heartbeat(request, reply));
+        fixture.loop.call(() -> fixture.shard.classic().heartbeat(request, reply));
         return ErrorCode.of(reply.get().errorCode());
     }
 
-    ErrorCode leave() {
+    public ErrorCode leave() {
         Reply<LeaveGroupResponse> reply = new Reply<>();
         LeaveGroupRequest request = LeaveGroupRequest.builder()
                 .groupId(GroupFixture.GROUP)
@@ -154,15 +155,16 @@ final class TestMember {
                         .groupInstanceId(instanceId)
                         .build()))
                 .build();
-        fixture.loop.call(() -> fixture.shard.leave(request, new GroupCaller(clientId, "/127.0.0.1", 5), reply));
+        fixture.loop.call(
+                () -> fixture.shard.classic().leave(request, new GroupCaller(clientId, "/127.0.0.1", 5), reply));
         return ErrorCode.of(reply.get().members().get(0).errorCode());
     }
 
-    ErrorCode commit(String topic, int partition, long offset) {
+    public ErrorCode commit(String topic, int partition, long offset) {
         return GroupFixture.onlyError(fixture.commit(commitRequest(topic, partition, offset)));
     }
 
-    OffsetCommitRequest commitRequest(String topic, int partition, long offset) {
+    public OffsetCommitRequest commitRequest(String topic, int partition, long offset) {
         return OffsetCommitRequest.builder()
                 .groupId(GroupFixture.GROUP)
                 .generationIdOrMemberEpoch(generation)

@@ -3,7 +3,7 @@ package io.moldau.broker.maintenance.recover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.coordinator.group.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.Assignment;

@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.OffsetCommitRequest;
 import java.util.Map;
@@ -15,7 +16,7 @@ final class CompletingRebalance extends GroupState {
     /** Whether the leader's assignments are in the log; a leader that repeats its request does not replace them. */
     private boolean isStoring;
 
-    CompletingRebalance(Group group) {
+    CompletingRebalance(ClassicGroup group) {
         super(group);
     }
 

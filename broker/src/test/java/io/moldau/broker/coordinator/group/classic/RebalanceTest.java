@@ -1,7 +1,10 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.GroupFixture;
+import io.moldau.broker.coordinator.group.Reply;
+import io.moldau.broker.coordinator.group.TestMember;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupStored;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;

@@ -1,7 +1,13 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.GroupFixture;
+import io.moldau.broker.coordinator.group.Reply;
+import io.moldau.broker.coordinator.group.TestMember;
+import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.coordinator.group.common.GroupMetric;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.JoinGroupResponse;
@@ -167,7 +173,7 @@ class SessionsTest {
 
     @Test
     void theNumberOfPendingMembersIsBounded() {
-        for (int i = 0; i < Groups.MAX_PENDING_MEMBERS; i++) {
+        for (int i = 0; i < ClassicGroups.MAX_PENDING_MEMBERS; i++) {
             assertThat(fixture.member("flood").send().get().errorCode()).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED.code());
         }
         assertThat(TestMember.error(fixture.member("one more").send()))

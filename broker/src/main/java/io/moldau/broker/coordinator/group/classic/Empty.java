@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
@@ -12,17 +13,15 @@ import org.slf4j.LoggerFactory;
 /** The group has no members. It stays in memory until the log has this state and no client is about to join. */
 final class Empty extends GroupState {
 
-    static final String NAME = "Empty";
-
     private static final Logger LOG = LoggerFactory.getLogger(Empty.class);
 
-    Empty(Group group) {
+    Empty(ClassicGroup group) {
         super(group);
     }
 
     @Override
     String name() {
-        return NAME;
+        return Group.EMPTY;
     }
 
     @Override

@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.JoinGroupRequest;
 import io.moldau.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 /** The metrics of the groups that this broker coordinates. */
 public enum GroupMetric {

@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.SyncGroupResponse;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.stream.Collectors;
 /** Every member has an assignment. */
 final class Stable extends GroupState {
 
-    Stable(Group group) {
+    Stable(ClassicGroup group) {
         super(group);
     }
 

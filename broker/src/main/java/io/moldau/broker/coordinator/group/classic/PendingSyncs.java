@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.protocol.runtime.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.SyncGroupRequest;

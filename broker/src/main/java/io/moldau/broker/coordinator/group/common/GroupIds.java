@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 /** The ids of groups. Stateless. */
 public final class GroupIds {

@@ -1,4 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
+
+import io.moldau.broker.coordinator.group.common.Group;
 
 /**
  * The group was deleted, or this broker no longer coordinates it. Callbacks that arrive later find this state and do
@@ -6,14 +8,12 @@ package io.moldau.broker.coordinator.group;
  */
 final class Dead extends GroupState {
 
-    static final String NAME = "Dead";
-
-    Dead(Group group) {
+    Dead(ClassicGroup group) {
         super(group);
     }
 
     @Override
     String name() {
-        return NAME;
+        return Group.DEAD;
     }
 }

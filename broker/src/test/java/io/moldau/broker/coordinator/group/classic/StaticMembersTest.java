@@ -1,7 +1,11 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.GroupFixture;
+import io.moldau.broker.coordinator.group.Reply;
+import io.moldau.broker.coordinator.group.TestMember;
+import io.moldau.broker.coordinator.group.common.GroupCaller;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupStored;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.JoinGroupResponse;
@@ -177,7 +181,8 @@ class StaticMembersTest {
                         MemberIdentity.builder().groupInstanceId("two").build(),
                         MemberIdentity.builder().groupInstanceId("unknown").build()))
                 .build();
-        fixture.loop.call(() -> fixture.shard.leave(request, new GroupCaller("admin", "/127.0.0.1", 4), reply));
+        fixture.loop.call(
+                () -> fixture.shard.classic().leave(request, new GroupCaller("admin", "/127.0.0.1", 4), reply));
         assertThat(reply.get().members())
                 .extracting(member -> ErrorCode.of(member.errorCode()))
                 .containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_MEMBER_ID);

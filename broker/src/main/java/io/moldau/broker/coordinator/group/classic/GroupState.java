@@ -1,5 +1,6 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.HeartbeatRequest;
@@ -10,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a group in the classic protocol. Each subclass has the name that Kafka gives the state, and handles what
- * differs in it; this class handles what all states have in common. {@link Group#become} changes the state.
+ * differs in it; this class handles what all states have in common. {@link ClassicGroup#become} changes the state.
  */
 abstract sealed class GroupState permits Empty, PreparingRebalance, CompletingRebalance, Stable, Dead {
 
-    final Group group;
+    final ClassicGroup group;
     final Members members;
     final ShardContext context;
 
-    GroupState(Group group) {
+    GroupState(ClassicGroup group) {
         this.group = group;
         this.members = group.members();
         this.context = group.context();

@@ -1,19 +1,19 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 import io.moldau.protocol.api.ErrorCode;
 
 /** Translates the errors of a journal into errors that the clients of a group know. Stateless. */
-final class GroupErrors {
+public final class GroupErrors {
 
     private GroupErrors() {}
 
     /** For JoinGroup, SyncGroup and the deletion of groups and offsets. */
-    static ErrorCode ofStoring(ErrorCode error) {
+    public static ErrorCode ofStoring(ErrorCode error) {
         return isTooLarge(error) ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
     }
 
     /** For OffsetCommit. */
-    static ErrorCode ofCommit(ErrorCode error) {
+    public static ErrorCode ofCommit(ErrorCode error) {
         return isTooLarge(error) ? ErrorCode.INVALID_COMMIT_OFFSET_SIZE : error;
     }
 
@@ -21,7 +21,7 @@ final class GroupErrors {
      * For reads: old consumers fail on any error except NOT_COORDINATOR, after which they look for the coordinator
      * again.
      */
-    static ErrorCode ofReading(ErrorCode error) {
+    public static ErrorCode ofReading(ErrorCode error) {
         return error == ErrorCode.NONE ? error : ErrorCode.NOT_COORDINATOR;
     }
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.HeartbeatRequest;
@@ -28,13 +28,13 @@ final class PreparingRebalance extends GroupState {
     private boolean hasNewMember;
     private Loop.@Nullable Timer timer;
 
-    PreparingRebalance(Group group) {
+    PreparingRebalance(ClassicGroup group) {
         super(group);
         delayMs = members.rebalanceTimeoutMs();
     }
 
     /** The first rebalance of a previously empty group. */
-    static PreparingRebalance first(Group group) {
+    static PreparingRebalance first(ClassicGroup group) {
         PreparingRebalance first = new PreparingRebalance(group);
         int timeoutMs = first.members.rebalanceTimeoutMs();
         first.isFirst = true;

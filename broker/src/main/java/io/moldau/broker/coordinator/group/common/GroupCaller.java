@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 /**
  * The client of a request.

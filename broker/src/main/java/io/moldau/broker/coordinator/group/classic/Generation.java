@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.broker.coordinator.group.record.StoredMember;

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.common;
 
 import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * @param metrics of all groups on this broker
  * @param loop the partition's loop, on which the whole shard runs
  */
-record ShardContext(
+public record ShardContext(
         TopicPartition partition,
         StoredGroups stored,
         Journal<GroupRecord> journal,
@@ -29,7 +29,7 @@ record ShardContext(
         Counters<GroupMetric> metrics) {
 
     /** Monotonic time, for deadlines. */
-    long nowMs() {
+    public long nowMs() {
         return clock.monotonicMs();
     }
 }

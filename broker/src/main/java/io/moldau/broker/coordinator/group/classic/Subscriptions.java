@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
 import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.ConsumerProtocolSubscription;
@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Subscriptions {
 
-    static final String CONSUMER = ConsumerAssignment.PROTOCOL_TYPE;
-
     private Subscriptions() {}
 
     /** The topics of all members; null if the members are not consumers or their metadata is malformed. */
     static @Nullable Set<String> topics(String protocolType, @Nullable String protocol, Members members) {
-        if (!protocolType.equals(CONSUMER)) {
+        if (!protocolType.equals(ConsumerAssignment.PROTOCOL_TYPE)) {
             return null;
         }
         Set<String> topics = new HashSet<>();

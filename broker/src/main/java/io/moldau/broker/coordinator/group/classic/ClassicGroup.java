@@ -1,13 +1,22 @@
-package io.moldau.broker.coordinator.group;
+package io.moldau.broker.coordinator.group.classic;
 
+import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupErrors;
+import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupStored;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
 import io.moldau.protocol.message.JoinGroupResponse.JoinGroupResponseMember;
+import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
+import io.moldau.protocol.message.OffsetCommitRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +29,11 @@ import org.slf4j.LoggerFactory;
  * <p>A group without members is not kept in memory: the {@linkplain io.moldau.broker.coordinator.group.record.StoredGroups log} has
  * its whole state, and the next client that joins continues from there.
  */
-final class Group implements Sessions.Listener {
+final class ClassicGroup implements Group, Sessions.Listener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClassicGroup.class);
+
+    private static final byte[] NO_BYTES = {};
 
     /**
      * A new member sends no heartbeats until the first rebalance is complete and it receives its id. If its client has
@@ -36,7 +47,7 @@ final class Group implements Sessions.Listener {
     private final PendingMembers pending;
     private final PendingSyncs pendingSyncs;
     private final Sessions sessions;
-    private final Consumer<Group> onUnload;
+    private final Groups groups;
 
     private GroupState state;
 
@@ -47,20 +58,20 @@ final class Group implements Sessions.Listener {
      * Continues a group from the log.
      *
      * @param stored null for a group that never had a generation
-     * @param onUnload runs when the group has no members and the log has its whole state
+     * @param groups which the group leaves when it has no members and the log has its whole state
      */
-    Group(
+    ClassicGroup(
             String id,
             @Nullable StoredGroup stored,
             ShardContext context,
             PendingMembers.Budget budget,
-            Consumer<Group> onUnload) {
+            Groups groups) {
         this.id = id;
         this.context = context;
         this.pending = new PendingMembers(budget);
         this.pendingSyncs = new PendingSyncs(context, this::onLateSyncs);
         this.sessions = new Sessions(context, members, pending, this);
-        this.onUnload = onUnload;
+        this.groups = groups;
         this.state = new Empty(this);
         if (stored != null) {
             restore(stored);
@@ -115,6 +126,69 @@ final class Group implements Sessions.Listener {
         return pendingSyncs;
     }
 
+    @Override
+    public ListedGroup summary() {
+        return new ListedGroup(id, generation.protocolType(), state.name(), ClassicGroups.TYPE);
+    }
+
+    /** Metadata and assignments are included only while the group is stable. */
+    @Override
+    public DescribedGroup describe() {
+        String protocol = state instanceof Stable ? generation.protocol() : null;
+        return DescribedGroup.builder()
+                .groupId(id)
+                .groupState(state.name())
+                .protocolType(generation.protocolType())
+                .protocolData(protocol == null ? "" : protocol)
+                .members(members.all().stream()
+                        .map(member -> describe(member, protocol))
+                        .toList())
+                .build();
+    }
+
+    private static DescribedGroupMember describe(Member member, @Nullable String protocol) {
+        return new DescribedGroupMember(
+                member.id(),
+                member.instanceId(),
+                member.clientId(),
+                member.clientHost(),
+                protocol == null ? NO_BYTES : member.metadata(protocol),
+                protocol == null ? NO_BYTES : member.assignment());
+    }
+
+    @Override
+    public int epoch() {
+        return generation.number();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return state instanceof Empty;
+    }
+
+    @Override
+    public boolean subscribesTo(String topic) {
+        Set<String> topics = generation.subscribedTopics();
+        return topics == null || topics.contains(topic);
+    }
+
+    @Override
+    public boolean letsOffsetsExpire() {
+        return state instanceof Stable;
+    }
+
+    @Override
+    public ErrorCode validateCommit(OffsetCommitRequest request, boolean inTransaction) {
+        return state.commit(request, inTransaction);
+    }
+
+    @Override
+    public void retryStoring() {
+        if (state instanceof Empty empty) {
+            empty.store();
+        }
+    }
+
     /** Changes the state. The new state may change it again before this method returns. */
     void become(GroupState next, String reason) {
         LOG.info(
@@ -130,8 +204,8 @@ final class Group implements Sessions.Listener {
         next.begin();
     }
 
-    /** Ends the group on this broker, and answers every parked request with the reason. */
-    void becomeDead(ErrorCode reason) {
+    @Override
+    public void end(ErrorCode reason) {
         state.end();
         state = new Dead(this);
         sessions.stop();
@@ -143,7 +217,7 @@ final class Group implements Sessions.Listener {
     /** Removes the group from memory. */
     void unload() {
         sessions.stop();
-        onUnload.accept(this);
+        groups.remove(id, this);
     }
 
     /** Starts the generation of the current members. */
