@@ -153,7 +153,7 @@ final class ActiveController implements Publisher.Listener {
             List<String> deleting,
             Map<ConfigEntity, Map<String, String>> configs,
             List<StoredTopic> topics) {
-        if (elected.deposed().orElse(-1) != context.brokerId()) {
+        if (!elected.succeedsOwnProcess()) {
             elected.deposed().stream()
                     .mapToObj(brokers::get)
                     .filter(Objects::nonNull)

@@ -150,7 +150,7 @@ final class Election {
         if (role instanceof Role.Elected elected && !renewing) {
             renewing = true;
             ElectedEpoch before = elected.epoch();
-            ElectedEpoch next = new ElectedEpoch(before.epoch() + 1, before.epochVersion() + 1, OptionalInt.empty());
+            ElectedEpoch next = new ElectedEpoch(before.epoch() + 1, before.epochVersion() + 1);
             store.commit(List.of(raiseEpoch(next)), session.bind(outcome -> onRenewed(next, outcome)));
         }
     }
@@ -271,7 +271,7 @@ final class Election {
             if (unchanged && (!isOurs(controller) || controller.czxid() == foundCzxid)) {
                 run(Optional.of(controller), epochNode);
             } else if (unchanged && !(role instanceof Role.Elected)) {
-                become(new Role.Elected(new ElectedEpoch(epoch(epochNode), epochNode.version(), OptionalInt.empty())));
+                become(new Role.Elected(new ElectedEpoch(epoch(epochNode), epochNode.version())));
             } else if (read.isDone() && !unchanged) {
                 runForElection();
             }
@@ -279,12 +279,14 @@ final class Election {
     }
 
     private void run(Optional<StoredNode> replaced, StoredNode epochNode) {
-        // The node of an earlier epoch of this process names nobody who has failed.
         OptionalInt deposed = replaced.stream()
                 .mapToInt(Election::controllerId)
-                .filter(id -> id != brokerId || !wasElected)
+                .filter(id -> id != brokerId)
                 .findFirst();
-        ElectedEpoch next = new ElectedEpoch(epoch(epochNode) + 1, epochNode.version() + 1, deposed);
+        // The node of an earlier epoch of this process names nobody who has failed.
+        boolean succeedsOwnProcess = replaced.isPresent() && deposed.isEmpty() && !wasElected;
+        ElectedEpoch next =
+                new ElectedEpoch(epoch(epochNode) + 1, epochNode.version() + 1, deposed, succeedsOwnProcess);
         List<StoreOp> ops = new ArrayList<>();
         replaced.ifPresent(node -> ops.add(new StoreOp.Delete(StorePaths.CONTROLLER, node.version())));
         ops.add(StoreOp.createEphemeral(StorePaths.CONTROLLER, new ControllerNode(brokerId, clock.wallMs()).encode()));
