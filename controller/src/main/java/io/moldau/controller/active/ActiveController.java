@@ -4,6 +4,7 @@ import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.ControllerElected;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.BrokerChange;
 import io.moldau.controller.policy.ConfigChange;
 import io.moldau.controller.policy.ControllerFailover;
@@ -17,10 +18,12 @@ import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.runtime.Lifetime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +57,7 @@ final class ActiveController implements Publisher.Listener {
     private final ZkReassignments zkReassignments;
     private final IsrNotifications isrNotifications;
     private final UncleanRecoveries uncleanRecoveries;
+    private final ReplicaDismissals dismissals;
     private final UncleanElections uncleanElections;
     private final OfflineReplicas offlineReplicas;
     private final TopicWatcher topicWatcher;
@@ -92,6 +96,7 @@ final class ActiveController implements Publisher.Listener {
         this.isrNotifications = new IsrNotifications(reads, decisions);
         LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), context.loop(), lifetime);
         this.uncleanRecoveries = new UncleanRecoveries(decisions, logEnds, context.loop(), context.clock(), lifetime);
+        this.dismissals = new ReplicaDismissals(decisions, logEnds);
         this.uncleanElections = new UncleanElections(
                 decisions, logEnds, context.loop(), context.leaders().unclean());
         this.offlineReplicas = new OfflineReplicas(reads, decisions, this::compareLogs);
@@ -239,12 +244,29 @@ final class ActiveController implements Publisher.Listener {
     @Override
     public void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
         offlineReplicas.onReplicaResponse(broker, response);
-        uncleanRecoveries.onReplicaResponse(broker, response);
+        if (broker.isMoldau()) {
+            uncleanRecoveries.onEpochsRefused(broker.id(), refusedWith(ErrorCode.FENCED_LEADER_EPOCH, response));
+            dismissals.onTopicIdsRefused(broker, refusedWith(ErrorCode.INCONSISTENT_TOPIC_ID, response));
+        }
     }
 
     @Override
     public void onReplicaResponse(BrokerRegistration broker, StopReplicaResponse response) {
         offlineReplicas.onReplicaResponse(broker, response);
+    }
+
+    /** The partitions of known topics that have this error in a response. */
+    private List<TopicPartition> refusedWith(ErrorCode error, LeaderAndIsrResponse response) {
+        List<TopicPartition> refused = new ArrayList<>(0);
+        for (LeaderAndIsrResponse.LeaderAndIsrTopicError errors : response.topics()) {
+            TopicImage topic = decisions.image().topic(errors.topicId());
+            for (LeaderAndIsrResponse.LeaderAndIsrPartitionError partition : errors.partitionErrors()) {
+                if (topic != null && partition.errorCode() == error.code()) {
+                    refused.add(new TopicPartition(topic.name(), partition.partitionIndex()));
+                }
+            }
+        }
+        return refused;
     }
 
     /** The settings of {@code entity} changed. Until the controller is ready it has a view of all of them. */

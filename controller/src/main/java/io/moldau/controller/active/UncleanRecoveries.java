@@ -1,22 +1,14 @@
 package io.moldau.controller.active;
 
-import io.moldau.controller.cluster.BrokerRegistration;
-import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.LogEnds;
 import io.moldau.controller.policy.UncleanRecovery;
-import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.wire.Uuid;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -43,12 +35,7 @@ final class UncleanRecoveries {
     /** When each partition began to wait for replicas outside its last known ISR, on the monotonic clock. */
     private final Map<TopicPartition, Long> sinceMs = new HashMap<>();
 
-    /** A replica that still refuses its role outside the ISR must not raise the leader epoch again and again. */
-    private final Set<Replica> dismissed = new HashSet<>();
-
     private int round;
-
-    private record Replica(long brokerEpoch, Uuid topicId, int partition) {}
 
     /** @param lifetime of the controller epoch */
     UncleanRecoveries(Decisions decisions, LogEndRequests requests, Loop loop, Clock clock, Lifetime lifetime) {
@@ -67,48 +54,11 @@ final class UncleanRecoveries {
         requests.ask(toCompare, (id, logs) -> elect(toCompare.getOrDefault(id, List.of()), logs, thisRound));
     }
 
-    /** Looks for leaders whose log has a higher epoch, and for replicas that have the log of another topic. */
-    void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
-        if (!broker.isMoldau()) {
-            return;
-        }
-        List<TopicPartition> refused = new ArrayList<>(0);
-        List<TopicPartition> withOtherLog = new ArrayList<>(0);
-        for (LeaderAndIsrResponse.LeaderAndIsrTopicError errors : response.topics()) {
-            TopicImage topic = decisions.image().topic(errors.topicId());
-            for (LeaderAndIsrResponse.LeaderAndIsrPartitionError partition : errors.partitionErrors()) {
-                if (topic != null && partition.errorCode() == ErrorCode.FENCED_LEADER_EPOCH.code()) {
-                    refused.add(new TopicPartition(topic.name(), partition.partitionIndex()));
-                } else if (topic != null
-                        && partition.errorCode() == ErrorCode.INCONSISTENT_TOPIC_ID.code()
-                        && !dismissed.contains(new Replica(broker.epoch(), topic.id(), partition.partitionIndex()))) {
-                    withOtherLog.add(new TopicPartition(topic.name(), partition.partitionIndex()));
-                }
-            }
-        }
+    /** A broker has refused its epoch in these partitions: looks for leaders whose log has a higher one. */
+    void onEpochsRefused(int brokerId, List<TopicPartition> refused) {
         if (!refused.isEmpty()) {
-            requests.ask(Map.of(broker.id(), refused), (id, logs) -> raiseEpochs(id, refused, logs));
+            requests.ask(Map.of(brokerId, refused), (id, logs) -> raiseEpochs(id, refused, logs));
         }
-        if (!withOtherLog.isEmpty()) {
-            requests.ask(
-                    UncleanRecovery.inSyncBesides(decisions.image(), broker.id(), withOtherLog),
-                    (id, logs) -> dismiss(broker, withOtherLog, logs));
-        }
-    }
-
-    private void dismiss(BrokerRegistration broker, List<TopicPartition> partitions, LogEnds logs) {
-        decisions.submit(
-                ControllerEvent.LEADER_ELECTION,
-                "replicas of broker " + broker.id() + " with the log of another topic",
-                image -> UncleanRecovery.withoutOtherTopic(image, broker.id(), partitions, logs),
-                changed -> changed.filter(keys -> !keys.isEmpty()).ifPresent(keys -> {
-                    LOG.warn("broker {} is not in sync, because its logs are of other topics: {}", broker.id(), keys);
-                    for (TopicPartition key : keys) {
-                        TopicImage topic =
-                                Objects.requireNonNull(decisions.image().topic(key.topic()));
-                        dismissed.add(new Replica(broker.epoch(), topic.id(), key.partition()));
-                    }
-                }));
     }
 
     private void raiseEpochs(int brokerId, List<TopicPartition> refused, LogEnds logs) {

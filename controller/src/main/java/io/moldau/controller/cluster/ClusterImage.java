@@ -74,6 +74,12 @@ public record ClusterImage(
         return brokers.containsKey(brokerId);
     }
 
+    /** Whether a broker is live and has the APIs that Kafka lacks. */
+    public boolean isMoldau(int brokerId) {
+        BrokerRegistration broker = brokers.get(brokerId);
+        return broker != null && broker.isMoldau();
+    }
+
     /** Whether a broker is live and not in controlled shutdown. */
     public boolean isActive(int brokerId) {
         return isLive(brokerId) && !shuttingDown.contains(brokerId);

@@ -1,12 +1,10 @@
 package io.moldau.controller.policy;
 
-import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on partitions whose in-sync replicas have all crashed with their machines, so that each may lack its last
@@ -75,72 +72,18 @@ public final class UncleanRecovery {
      */
     public static Decision<List<TopicPartition>> afterRefusal(
             ClusterImage image, int brokerId, Collection<TopicPartition> refused, LogEnds logs) {
-        LeaderChanges changes = new LeaderChanges();
-        List<TopicPartition> stale = new ArrayList<>();
-        for (TopicPartition key : refused) {
-            PartitionImage partition = Reassignment.find(image, key);
-            LeaderAndIsr now = partition == null ? null : partition.leadership();
+        return LeaderChanges.decide(image, refused, (key, partition, now) -> {
             LogEnd log = logs.of(image, brokerId, key);
-            if (partition != null && now != null && now.leader() == brokerId && log != null && log.isNewerThan(now)) {
-                boolean comparable = partition.replicas().size() > 1
-                        && now.isr().stream()
-                                .allMatch(id -> isMoldau(image.brokers().get(id)));
-                LeaderAndIsr next = comparable
-                        ? now.afterLostWrites(LeaderAndIsr.NO_LEADER, List.of(), image.controllerEpoch())
-                        : now.next(brokerId, now.isr(), image.controllerEpoch());
-                changes.add(key, partition, next.above(LogEnd.usedEpoch(now, List.of(log))));
-                stale.add(key);
+            if (now.leader() != brokerId || log == null || !log.isNewerThan(now)) {
+                return Optional.empty();
             }
-        }
-        return changes.answer(stale);
-    }
-
-    /** The partitions by their in-sync replicas, without one broker. */
-    public static Map<Integer, List<TopicPartition>> inSyncBesides(
-            ClusterImage image, int brokerId, Collection<TopicPartition> partitions) {
-        Map<Integer, List<TopicPartition>> byBroker = new TreeMap<>();
-        for (TopicPartition key : partitions) {
-            PartitionImage partition = Reassignment.find(image, key);
-            if (partition != null && partition.leadership() != null) {
-                partition.leadership().isr().stream()
-                        .filter(id -> id != brokerId && isMoldau(image.brokers().get(id)))
-                        .forEach(id -> byBroker.computeIfAbsent(id, broker -> new ArrayList<>())
-                                .add(key));
-            }
-        }
-        return byBroker;
-    }
-
-    /**
-     * Takes a replica that has the log of another topic out of the ISR, in a new leader epoch: it then sets that log
-     * aside and copies the leader's. Only where another in-sync replica has a log with the topic's id, since the store
-     * may be what is wrong. The answer holds the changed partitions.
-     */
-    public static Decision<List<TopicPartition>> withoutOtherTopic(
-            ClusterImage image, int brokerId, Collection<TopicPartition> partitions, LogEnds logs) {
-        LeaderChanges changes = new LeaderChanges();
-        List<TopicPartition> changed = new ArrayList<>();
-        for (TopicPartition key : partitions) {
-            PartitionImage partition = Reassignment.find(image, key);
-            LeaderAndIsr now = partition == null ? null : partition.leadership();
-            if (partition == null || now == null) {
-                continue;
-            }
-            List<Integer> isr = now.isr().stream().filter(id -> id != brokerId).toList();
-            IntPredicate canLead = image.canLead(key.topic(), key.partition());
-            isr.stream()
-                    .filter(id -> now.leader() == brokerId ? canLead.test(id) : id == now.leader())
-                    .filter(id -> {
-                        LogEnd log = logs.of(image, id, key);
-                        return log != null && !log.topicId().equals(Uuid.ZERO);
-                    })
-                    .findFirst()
-                    .ifPresent(leader -> {
-                        changes.add(key, partition, now.next(leader, isr, image.controllerEpoch()));
-                        changed.add(key);
-                    });
-        }
-        return changes.answer(changed);
+            boolean comparable =
+                    partition.replicas().size() > 1 && now.isr().stream().allMatch(image::isMoldau);
+            LeaderAndIsr next = comparable
+                    ? now.afterLostWrites(LeaderAndIsr.NO_LEADER, List.of(), image.controllerEpoch())
+                    : now.next(brokerId, now.isr(), image.controllerEpoch());
+            return Optional.of(next.above(LogEnd.usedEpoch(now, List.of(log))));
+        });
     }
 
     /**
@@ -152,9 +95,8 @@ public final class UncleanRecovery {
             return List.of();
         }
 
-        List<Integer> present = partition.replicas().stream()
-                .filter(id -> isMoldau(image.brokers().get(id)))
-                .toList();
+        List<Integer> present =
+                partition.replicas().stream().filter(image::isMoldau).toList();
         return present.containsAll(lastInSync(partition)) ? present : List.of();
     }
 
@@ -174,10 +116,6 @@ public final class UncleanRecovery {
      */
     private static boolean isComplete(ClusterImage image, PartitionImage partition) {
         return partition.replicas().stream().allMatch(image::isLive);
-    }
-
-    private static boolean isMoldau(@Nullable BrokerRegistration broker) {
-        return broker != null && broker.isMoldau();
     }
 
     /**
