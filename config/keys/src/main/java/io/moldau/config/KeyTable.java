@@ -1,5 +1,6 @@
 package io.moldau.config;
 
+import java.util.HashMap;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -18,17 +19,21 @@ public final class KeyTable {
     private static final String LISTENER_PREFIX = "listener.name.";
 
     private final Map<String, ConfigKey> keys;
+    private final Map<String, String> headings = new HashMap<>();
     private final boolean hasListeners;
 
     private KeyTable(boolean hasListeners, String... resources) {
         this.hasListeners = hasListeners;
         Map<String, ConfigKey> read = new LinkedHashMap<>();
         for (String resource : resources) {
-            for (ConfigKey key : KeyTableReader.read(resource)) {
-                if (read.put(key.name(), key) != null) {
-                    throw new IllegalStateException(resource + " repeats " + key.name());
+            KeyTableReader.read(resource).forEach((heading, section) -> {
+                for (ConfigKey key : section) {
+                    if (read.put(key.name(), key) != null) {
+                        throw new IllegalStateException(resource + " repeats " + key.name());
+                    }
+                    headings.put(key.name(), heading);
                 }
-            }
+            });
         }
         keys = read;
     }
@@ -91,6 +96,11 @@ public final class KeyTable {
     /** Every key, in the order of the table. */
     public Collection<ConfigKey> keys() {
         return keys.values();
+    }
+
+    /** The heading under which the table lists a key, such as "ZooKeeper"; empty if there is none. */
+    public String headingOf(ConfigKey key) {
+        return headings.getOrDefault(key.name(), "");
     }
 
     /** The key with that name, or null. A broker's key may be for one listener. */

@@ -1,5 +1,7 @@
 package io.moldau.config;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.moldau.config.ConfigKey.Fallback;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,16 +24,25 @@ final class KeyTableReader {
 
     private KeyTableReader() {}
 
-    static List<ConfigKey> read(String resource) {
+    /** The keys by section. A comment after a blank line is the heading of a section; keys before it have "". */
+    static Map<String, List<ConfigKey>> read(String resource) {
         try (InputStream in = KeyTableReader.class.getResourceAsStream(resource)) {
             if (in == null) {
                 throw new IllegalStateException("no table " + resource);
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return text.lines()
-                    .filter(line -> !line.isEmpty() && line.charAt(0) != '#')
-                    .map(KeyTableReader::key)
-                    .toList();
+            Map<String, List<ConfigKey>> sections = new LinkedHashMap<>();
+            String heading = "";
+            boolean isAfterBlank = false;
+            for (String line : text.lines().toList()) {
+                if (line.startsWith("#")) {
+                    heading = isAfterBlank ? line.substring(1).strip() : heading;
+                } else if (!line.isEmpty()) {
+                    sections.computeIfAbsent(heading, first -> new ArrayList<>()).add(key(line));
+                }
+                isAfterBlank = line.isEmpty();
+            }
+            return sections;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.moldau.cli.config;
 
+import java.util.LinkedHashMap;
 import io.moldau.cli.common.Console;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.KeyEffect;
@@ -31,7 +32,7 @@ public final class ConfigReference implements Callable<Integer> {
     public Integer call() {
         out.println("# Configuration keys");
         out.println();
-        out.println("This page is generated from the key tables: `moldau config reference >docs/reference/keys.md`.");
+        out.println("This page is generated from the key tables: `moldau config reference` prints it.");
         out.println(
                 "`moldau config explain KEY` says more about one key, and where its value in a cluster comes from.");
         out.println();
@@ -39,18 +40,20 @@ public final class ConfigReference implements Callable<Integer> {
                 "The names are Kafka's, and so are the values. A misspelt key is an error. A key without effect is");
         out.println(
                 "accepted, and named in the broker's `server.log` when it starts. A key that protects something is");
-        out.println("refused while Moldau lacks the protection.");
+        out.println("refused while Moldau lacks the protection. Where a default differs, the meaning names Kafka's.");
 
-        print(
-                "Brokers",
-                "In `server.properties`. Those whose change takes effect at once can be set while the broker runs, too.",
-                KeyTable.broker().keys(),
-                true);
+        heading("## Brokers", "In `server.properties`. Those whose change takes effect at once can be set while the broker runs, too.");
+        KeyTable.broker().keys().stream()
+                .collect(Collectors.groupingBy(KeyTable.broker()::headingOf, LinkedHashMap::new, Collectors.toList()))
+                .forEach((section, keys) -> {
+                    out.println();
+                    out.println("### " + section);
+                    table(keys, true);
+                });
         print(
                 "Topics",
                 "Set for one topic: `moldau config set KEY=VALUE --topic TOPIC`.",
-                KeyTable.topic().keys(),
-                false);
+                KeyTable.topic().keys());
         List<String> shared = KeyTable.producer().keys().stream()
                 .filter(key -> isSame(key, KeyTable.consumer()) && isSame(key, KeyTable.admin()))
                 .map(ConfigKey::name)
@@ -58,10 +61,9 @@ public final class ConfigReference implements Callable<Integer> {
         print(
                 "All clients",
                 "Our own producer, consumer and command line.",
-                shared.stream().map(KeyTable.producer()::get).toList(),
-                false);
-        print("Producers", "Beside those of all clients.", without(shared, KeyTable.producer()), false);
-        print("Consumers", "Beside those of all clients.", without(shared, KeyTable.consumer()), false);
+                shared.stream().map(KeyTable.producer()::get).toList());
+        print("Producers", "Beside those of all clients.", without(shared, KeyTable.producer()));
+        print("Consumers", "Beside those of all clients.", without(shared, KeyTable.consumer()));
         return 0;
     }
 
@@ -74,14 +76,24 @@ public final class ConfigReference implements Callable<Integer> {
         return table.keys().stream().filter(key -> !shared.contains(key.name())).toList();
     }
 
-    private void print(String title, String about, Collection<ConfigKey> keys, boolean withTime) {
+    private void print(String title, String about, Collection<ConfigKey> keys) {
+        heading("## " + title, about);
+        table(keys, false);
+    }
+
+    private void heading(String heading, String about) {
         out.println();
-        out.println("## " + title);
+        out.println(heading);
         out.println();
         out.println(about);
-        out.println();
-        out.println("| key | default | values |" + (withTime ? " change |" : "") + " meaning |");
-        out.println("|---|---|---|" + (withTime ? "---|" : "") + "---|");
+    }
+
+    private void table(Collection<ConfigKey> keys, boolean withTime) {
+        if (keys.stream().anyMatch(key -> key.effect() != KeyEffect.NONE)) {
+            out.println();
+            out.println("| key | default | values |" + (withTime ? " change |" : "") + " meaning |");
+            out.println("|---|---|---|" + (withTime ? "---|" : "") + "---|");
+        }
         for (ConfigKey key : keys) {
             if (key.isEffective() || key.effect() == KeyEffect.REFUSED) {
                 out.println("| `" + key.name() + "` | " + defaultOf(key) + " | " + values(key) + " |"
