@@ -35,8 +35,7 @@ record AuditGraph(BrokerContext broker, Partitions partitions, Auditor auditor) 
         return List.of(
                 new StartAuditHandler(auditor),
                 new DescribeAuditHandler(auditor),
-                broker.interBrokerOnly(
-                        new ReadReplicaHandler(partitions, broker.ports().jobThreads())));
+                new ReadReplicaHandler(partitions, broker.ports().jobThreads()));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AwaitMetadata;
-import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataHistory;
@@ -64,10 +63,6 @@ record BrokerContext(
     @Nullable
     HostPort address(int broker) {
         return image().address(broker, listener());
-    }
-
-    <Q extends ApiMessage> ApiHandler<Q> interBrokerOnly(ApiHandler<Q> handler) {
-        return new InterBrokerOnly<>(handler, config.network());
     }
 
     <Q extends ApiMessage> ApiHandler<Q> awaitingMetadata(ApiHandler<Q> handler) {

@@ -66,7 +66,7 @@ record ClusterGraph(BrokerContext broker, ControlPlane control, Listeners listen
                 new DescribeQuorumHandler(calls, broker.listener(), ports.clock()),
                 new AlterQuorumHandler(calls),
                 new MigrateMetadataHandler(calls),
-                broker.interBrokerOnly(new ReadMetadataHandler(ports.store(), broker.loop())));
+                new ReadMetadataHandler(ports.store(), broker.loop()));
     }
 
     @Override

@@ -175,13 +175,13 @@ final class ControlPlane implements Part {
     public List<ApiHandler<?>> handlers() {
         MetadataCache metadata = broker.metadata();
         return List.of(
-                broker.interBrokerOnly(new LeaderAndIsrHandler(controllerRequests)),
-                broker.interBrokerOnly(new UpdateMetadataHandler(controllerRequests)),
-                broker.interBrokerOnly(new StopReplicaHandler(controllerRequests)),
-                broker.interBrokerOnly(new DescribeLogEndsHandler(controllerRequests)),
-                broker.interBrokerOnly(alterPartition),
-                broker.interBrokerOnly(allocateProducerIds),
-                broker.interBrokerOnly(controlledShutdown),
+                new LeaderAndIsrHandler(controllerRequests),
+                new UpdateMetadataHandler(controllerRequests),
+                new StopReplicaHandler(controllerRequests),
+                new DescribeLogEndsHandler(controllerRequests),
+                alterPartition,
+                allocateProducerIds,
+                controlledShutdown,
                 forwarding(new CreateTopicsHandler(controller, broker.configs().broker(), metadata)),
                 forwarding(new DeleteTopicsHandler(
                         controller, broker.loop(), metadata, broker.config().topicCreation())),

@@ -27,8 +27,8 @@ record JobGraph(BrokerContext broker, Partitions partitions) implements Part {
                 new DescribeJobsHandler(broker.jobs()),
                 new CancelJobHandler(broker.jobs()),
                 new ScanHandler(new Scans(context, ports.heapBytes())),
-                broker.interBrokerOnly(new PlanScanHandler(scanner)),
-                broker.interBrokerOnly(new ScanStepHandler(scanner)));
+                new PlanScanHandler(scanner),
+                new ScanStepHandler(scanner));
     }
 
     @Override

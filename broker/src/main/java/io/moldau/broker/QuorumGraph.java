@@ -3,7 +3,6 @@ package io.moldau.broker;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.cluster.QuorumCalls;
-import io.moldau.broker.api.control.InterBrokerOnly;
 import io.moldau.broker.api.control.QuorumOnly;
 import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.api.security.RefusedApi;
@@ -90,9 +89,8 @@ final class QuorumGraph implements Part {
                         ports.clock(),
                         config.quorum().sessionTimeoutMs())
                 : quorum.store();
-        this.handler = new InterBrokerOnly<>(
-                new QuorumSendHandler(quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId),
-                config.network());
+        this.handler =
+                new QuorumSendHandler(quorum::receive, ports.controllerLoop(), config.authorizer(), () -> clusterId);
         this.provisional = new SocketServer(
                 config.network(),
                 ports.transport(),

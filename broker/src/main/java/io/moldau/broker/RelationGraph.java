@@ -88,10 +88,10 @@ public final class RelationGraph implements Part {
     @Override
     public List<ApiHandler<?>> handlers() {
         return List.of(
-                broker.interBrokerOnly(new FetchRelationsHandler(local)),
+                new FetchRelationsHandler(local),
                 new DescribeRelationsHandler(catalog, broker.loop()),
                 new QueryHandler(queries),
-                broker.interBrokerOnly(new FetchChangesHandler(changes)),
+                new FetchChangesHandler(changes),
                 new AlterRulesHandler(rules),
                 new DescribeRulesHandler(rules));
     }

@@ -121,7 +121,8 @@ class ApiReferenceTest {
         IntStream.rangeClosed(api.lowestVersion(), api.highestVersion())
                 .filter(api::isBetweenBrokers)
                 .findFirst()
-                .ifPresent(first -> remarks.add("between brokers" + (first > api.lowestVersion() ? " from version " + first : "")));
+                .ifPresent(first ->
+                        remarks.add("between brokers" + (first > api.lowestVersion() ? " from version " + first : "")));
         if (api.needsBrokerListener()) {
             remarks.add("only on the inter-broker listener");
         }

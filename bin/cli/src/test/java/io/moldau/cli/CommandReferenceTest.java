@@ -1,6 +1,5 @@
 package io.moldau.cli;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.common.ClusterOptions;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,7 +89,11 @@ class CommandReferenceTest {
     /** Indented lines, which are examples or lists, keep their layout. */
     private void paragraphs(String... lines) {
         boolean wasIndented = false;
-        for (String line : String.join("\n", lines).replace("%n", "\n").replace("%%", "%").lines().toList()) {
+        for (String line : String.join("\n", lines)
+                .replace("%n", "\n")
+                .replace("%%", "%")
+                .lines()
+                .toList()) {
             boolean isIndented = line.startsWith(" ");
             page.append(isIndented == wasIndented ? "" : "\n")
                     .append(isIndented ? "    " + line : escaped(line))
@@ -105,7 +107,8 @@ class CommandReferenceTest {
             page.append('\n').append(GeneratedPage.header("argument", "meaning"));
         }
         for (ArgSpec argument : arguments) {
-            String meaning = String.join(" ", argument.description()).replace("%n", " ").replace("%%", "%");
+            String meaning =
+                    String.join(" ", argument.description()).replace("%n", " ").replace("%%", "%");
             boolean isRequired = argument.isOption() && argument.required() && argument.group() == null;
             page.append(GeneratedPage.row(
                     "`" + syntax(argument) + "`", escaped(meaning) + (isRequired ? " (required)" : "")));
@@ -113,7 +116,8 @@ class CommandReferenceTest {
     }
 
     private static String syntax(ArgSpec argument) {
-        String value = argument.paramLabel() + (argument.arity().max() > 1 || (argument.isPositional() && argument.isMultiValue()) ? "..." : "");
+        String value = argument.paramLabel()
+                + (argument.arity().max() > 1 || (argument.isPositional() && argument.isMultiValue()) ? "..." : "");
         value = argument.arity().min() == 0 ? "[" + value + "]" : value;
         if (argument instanceof OptionSpec option) {
             return String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + value);

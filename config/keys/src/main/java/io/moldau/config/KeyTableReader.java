@@ -1,15 +1,15 @@
 package io.moldau.config;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.moldau.config.ConfigKey.Fallback;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,8 @@ final class KeyTableReader {
                 if (line.startsWith("#")) {
                     heading = isAfterBlank ? line.substring(1).strip() : heading;
                 } else if (!line.isEmpty()) {
-                    sections.computeIfAbsent(heading, first -> new ArrayList<>()).add(key(line));
+                    sections.computeIfAbsent(heading, first -> new ArrayList<>())
+                            .add(key(line));
                 }
                 isAfterBlank = line.isEmpty();
             }

@@ -1,6 +1,5 @@
 package io.moldau.cli.config;
 
-import java.util.LinkedHashMap;
 import io.moldau.cli.common.Console;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.KeyEffect;
@@ -8,6 +7,7 @@ import io.moldau.config.KeyTable;
 import io.moldau.report.Quantity;
 import java.io.PrintStream;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -42,7 +42,9 @@ public final class ConfigReference implements Callable<Integer> {
                 "accepted, and named in the broker's `server.log` when it starts. A key that protects something is");
         out.println("refused while Moldau lacks the protection. Where a default differs, the meaning names Kafka's.");
 
-        heading("## Brokers", "In `server.properties`. Those whose change takes effect at once can be set while the broker runs, too.");
+        heading(
+                "## Brokers",
+                "In `server.properties`. Those whose change takes effect at once can be set while the broker runs, too.");
         KeyTable.broker().keys().stream()
                 .collect(Collectors.groupingBy(KeyTable.broker()::headingOf, LinkedHashMap::new, Collectors.toList()))
                 .forEach((section, keys) -> {
