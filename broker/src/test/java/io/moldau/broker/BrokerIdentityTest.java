@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BrokerIdentityTest {
-    private final MemoryDisk disk = new MemoryDisk("/disk1");
-    private final MemoryDisk unreadable = new MemoryDisk("/disk2");
+    private final SimDisk disk = new SimDisk("/disk1");
+    private final SimDisk unreadable = new SimDisk("/disk2");
 
-    private static void put(MemoryDisk disk, int brokerId, String clusterId) {
+    private static void put(SimDisk disk, int brokerId, String clusterId) {
         String text = "broker.id=%d\ncluster.id=%s\nversion=0\n".formatted(brokerId, clusterId);
         disk.put("meta.properties", text.getBytes(UTF_8));
     }
 
-    private static String text(MemoryDisk disk) throws IOException {
+    private static String text(SimDisk disk) throws IOException {
         return new String(disk.bytes("meta.properties"), UTF_8);
     }
 

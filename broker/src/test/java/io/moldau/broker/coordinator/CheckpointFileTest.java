@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.api.EqualHashes;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -25,7 +25,7 @@ class CheckpointFileTest {
     /** Several buffers full, so that some records cross the end of a buffer. */
     private static final int RECORDS = 2_000;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     /** The largest record is the last one, because the buffer stays as large as it needs. */
     private final Map<RecordKey, byte[]> records = new LinkedHashMap<>();
 

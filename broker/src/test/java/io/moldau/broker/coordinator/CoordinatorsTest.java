@@ -519,15 +519,7 @@ class CoordinatorsTest {
         lead(1);
 
         assertThat(registry().state.texts.get("long")).hasSize(100_000);
-        assertThat(ByteBuffer.wrap(bytes(checkpointFiles().get(0))).getInt()).isEqualTo(CheckpointFile.MAGIC);
-    }
-
-    private byte[] bytes(String path) {
-        try {
-            return broker.disk.bytes(path);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        assertThat(ByteBuffer.wrap(broker.disk.bytes(checkpointFiles().get(0))).getInt()).isEqualTo(CheckpointFile.MAGIC);
     }
 
     private List<ErrorCode> registerInTransaction(long producerId, String name, String text) {

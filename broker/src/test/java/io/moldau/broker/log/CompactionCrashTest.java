@@ -2,9 +2,9 @@ package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ class CompactionCrashTest {
 
     /** A disk with a log that is dirty enough to be cleaned. */
     private static final class Story {
-        private final MemoryDisk disk = new MemoryDisk("memory");
+        private final SimDisk disk = new SimDisk("memory");
         private final Map<String, String> table = new TreeMap<>();
         private final int[] nextSequences = new int[2];
         private int boots;
@@ -86,7 +86,7 @@ class CompactionCrashTest {
                 disk.crash(new SplittableRandom(seed));
                 boots++;
             } else {
-                disk.kill();
+                disk.processDied();
             }
             fixture = start();
             log = fixture.log();
@@ -114,7 +114,7 @@ class CompactionCrashTest {
             long endOffset = story.log.endOffset();
             story.disk.failAfter(operation);
             story.clean();
-            reached = story.disk.hasFailed();
+            reached = story.disk.isGone();
             story.restart(end, operation);
             assertThat(story.log.endOffset()).as(when).isEqualTo(endOffset);
             story.check(when);
@@ -135,7 +135,7 @@ class CompactionCrashTest {
         story.fill(0, 12);
         story.disk.failAfter(40);
         story.clean();
-        assertThat(story.disk.hasFailed()).isTrue();
+        assertThat(story.disk.isGone()).isTrue();
         story.restart(End.KILL, 0);
         long before = story.log.sizeInBytes();
         story.fixture.run(() -> story.log.setHighWatermark(story.log.endOffset()));

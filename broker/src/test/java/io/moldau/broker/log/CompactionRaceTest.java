@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.jobs.JobState;
 import io.moldau.broker.jobs.JobStatus;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ class CompactionRaceTest {
 
     /** A log that is being cleaned. */
     private static final class Story {
-        private final MemoryDisk disk = new MemoryDisk("memory");
+        private final SimDisk disk = new SimDisk("memory");
         private final LogFixture fixture = new LogFixture(disk)
                 .with("cleanup.policy", "compact,delete")
                 .with("retention.ms", -1)

@@ -3,11 +3,11 @@ package io.moldau.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.clean.CleaningResult;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CompactionTest {
     private static final long BACKOFF_MS = 15_000;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture = new LogFixture(disk)
             .with("cleanup.policy", "compact")
             .with("segment.bytes", 1_000)
@@ -161,7 +161,7 @@ class CompactionTest {
                 disk.delete(path);
             }
         }
-        disk.kill();
+        disk.processDied();
         LogFixture next = new LogFixture(disk).with("cleanup.policy", "compact");
         next.open();
         Log again = next.log();
@@ -325,12 +325,12 @@ class CompactionTest {
             append(log, KeyedBatches.of("a=" + text(300), "key-" + i + "=1"));
         }
         Map<String, String> before = KeyedBatches.table(fixture, log);
-        disk.leaveRoom(200);
+        disk.limitSpace(200);
         clean();
         assertThat(fixture.failures).isEmpty();
         assertThat(log.compaction().firstDirtyOffset()).isZero();
         assertThat(disk.paths()).noneMatch(path -> path.endsWith(".cleaned"));
-        disk.makeRoom();
+        disk.heal();
         clean();
         assertThat(log.compaction().firstDirtyOffset()).isPositive();
         assertThat(KeyedBatches.table(fixture, log)).isEqualTo(before);

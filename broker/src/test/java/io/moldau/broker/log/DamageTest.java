@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +29,8 @@ class DamageTest {
     private static final long FIRST_TIMESTAMP = 1_000;
 
     /** A log of a few segments, with producers, two epochs and every checkpoint; stopped cleanly or killed. */
-    static MemoryDisk logDirectory(boolean clean) {
-        var disk = new MemoryDisk("memory");
+    static SimDisk logDirectory(boolean clean) {
+        var disk = new SimDisk("memory");
         var fixture = fixture(disk);
         fixture.open();
         Log log = fixture.log();
@@ -41,20 +41,20 @@ class DamageTest {
         if (clean) {
             fixture.close();
         } else {
-            disk.kill();
+            disk.processDied();
         }
         return disk;
     }
 
-    static LogFixture fixture(MemoryDisk disk) {
+    static LogFixture fixture(SimDisk disk) {
         return new LogFixture(disk)
                 .with("segment.bytes", 800)
                 .with("index.interval.bytes", 100)
                 .with("segment.index.bytes", 1200);
     }
 
-    static MemoryDisk copyWith(MemoryDisk disk, String damaged, UnaryOperator<byte[]> damage) throws IOException {
-        var copy = new MemoryDisk("memory");
+    static SimDisk copyWith(SimDisk disk, String damaged, UnaryOperator<byte[]> damage) throws IOException {
+        var copy = new SimDisk("memory");
         copy.createDirectory(PARTITION.toString());
         for (String path : disk.paths()) {
             byte[] content = disk.bytes(path);
@@ -64,11 +64,11 @@ class DamageTest {
     }
 
     interface Check {
-        void run(MemoryDisk damaged, String what) throws IOException;
+        void run(SimDisk damaged, String what) throws IOException;
     }
 
     /** Every byte flipped in turn, one bit each, and the file cut at every length. */
-    static void damageEverything(MemoryDisk disk, String path, int step, Check check) throws IOException {
+    static void damageEverything(SimDisk disk, String path, int step, Check check) throws IOException {
         int size = disk.bytes(path).length;
         for (int i = 0; i < size; i += step) {
             int at = i;
@@ -82,7 +82,7 @@ class DamageTest {
         }
     }
 
-    static List<String> files(MemoryDisk disk, String suffix) {
+    static List<String> files(SimDisk disk, String suffix) {
         return disk.paths().stream().filter(path -> path.endsWith(suffix)).toList();
     }
 
@@ -92,7 +92,7 @@ class DamageTest {
 
     @Test
     void afterAKillEveryDamagedSegmentIsCutAtTheDamage() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         List<String> logs = files(disk, ".log");
         assertThat(logs).hasSizeGreaterThan(2);
         disk.delete("recovery-point-offset-checkpoint");
@@ -117,12 +117,12 @@ class DamageTest {
     /** Otherwise a replica without some records could become the leader, and the others would truncate theirs. */
     @Test
     void recordsCutForDamageAreReportedAsLostUntilTheControllerKnows() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         disk.delete("recovery-point-offset-checkpoint");
         for (String path : files(disk, ".log")) {
             for (int i = 0; i < disk.bytes(path).length; i++) {
                 int at = i;
-                MemoryDisk damaged = copyWith(disk, path, bytes -> {
+                SimDisk damaged = copyWith(disk, path, bytes -> {
                     bytes[at] ^= (byte) (1 << (at % 8));
                     return bytes;
                 });
@@ -131,13 +131,13 @@ class DamageTest {
                 unreported.open();
                 boolean isShorter = unreported.log().endOffset() < BATCHES * 2;
                 assertThat(unreported.report().mayHaveLostWrites()).as(what).isEqualTo(isShorter);
-                damaged.kill();
+                damaged.processDied();
                 var reported = fixture(damaged);
                 reported.open();
                 assertThat(reported.report().mayHaveLostWrites())
                         .as(what + ", the next start")
                         .isEqualTo(isShorter);
-                damaged.kill();
+                damaged.processDied();
                 reported.open();
                 assertThat(reported.report().mayHaveLostWrites())
                         .as(what + ", once known")
@@ -149,7 +149,7 @@ class DamageTest {
     /** With a hole in its log, a follower would fetch from the end and join the ISR without the missing records. */
     @Test
     void aCrashThatShortensAnEarlierSegmentLeavesNoHole() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         disk.delete("recovery-point-offset-checkpoint");
         List<String> logs = files(disk, ".log");
         int batches = (int) baseOf(logs.get(1)) / 2;
@@ -166,7 +166,7 @@ class DamageTest {
     /** A write that a kill interrupted was never acknowledged. */
     @Test
     void aTornWriteIsNoLoss() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         List<String> logs = files(disk, ".log");
         String last = logs.get(logs.size() - 1);
         int size = disk.bytes(last).length;
@@ -183,7 +183,7 @@ class DamageTest {
     @Test
     void aLogThatEndsBelowTheHighWatermarkHasLostRecords() throws IOException {
         for (boolean clean : new boolean[] {true, false}) {
-            var disk = new MemoryDisk("memory");
+            var disk = new SimDisk("memory");
             var fixture = new LogFixture(disk);
             fixture.open();
             Log log = fixture.log();
@@ -195,7 +195,7 @@ class DamageTest {
             if (clean) {
                 fixture.close();
             } else {
-                disk.kill();
+                disk.processDied();
             }
             String path = files(disk, ".log").get(0);
             var next = new LogFixture(copyWith(disk, path, bytes -> Arrays.copyOf(bytes, first)));
@@ -207,7 +207,7 @@ class DamageTest {
 
     @Test
     void recordsBeforeTheDamageAreKept() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         disk.delete("recovery-point-offset-checkpoint");
         List<String> logs = files(disk, ".log");
         String last = logs.get(logs.size() - 1);
@@ -216,7 +216,7 @@ class DamageTest {
         int batchBytes = (int) (size / ((BATCHES * 2L - base) / 2));
         for (int cut = 0; cut < size; cut++) {
             int length = cut;
-            MemoryDisk damaged = copyWith(disk, last, bytes -> Arrays.copyOf(bytes, length));
+            SimDisk damaged = copyWith(disk, last, bytes -> Arrays.copyOf(bytes, length));
             var fixture = fixture(damaged);
             fixture.open();
             assertThat(fixture.log().endOffset()).as("cut to " + cut).isEqualTo(base + cut / batchBytes * 2L);
@@ -225,7 +225,7 @@ class DamageTest {
 
     @Test
     void missingOffsetsAreNoDamageIfLaterBatchesConfirmThem() throws IOException {
-        var disk = new MemoryDisk("memory");
+        var disk = new SimDisk("memory");
         var fixture = new LogFixture(disk);
         fixture.open();
         Log log = fixture.log();
@@ -236,7 +236,7 @@ class DamageTest {
             batch.setBaseOffset(offset);
             fixture.run(() -> log.appendAsFollower(batch.buffer(), 1));
         }
-        disk.kill();
+        disk.processDied();
         var next = new LogFixture(disk);
         next.open();
         assertThat(next.log().endOffset()).isEqualTo(22);
@@ -245,11 +245,11 @@ class DamageTest {
 
     @Test
     void zerosAndGarbageBehindTheLastBatchAreCut() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         List<String> logs = files(disk, ".log");
         String last = logs.get(logs.size() - 1);
         for (byte filler : new byte[] {0, 1, -1}) {
-            MemoryDisk damaged = copyWith(disk, last, bytes -> {
+            SimDisk damaged = copyWith(disk, last, bytes -> {
                 byte[] longer = Arrays.copyOf(bytes, bytes.length + 500);
                 Arrays.fill(longer, bytes.length, longer.length, filler);
                 return longer;
@@ -265,7 +265,7 @@ class DamageTest {
     @Test
     void readersAreRightDespiteDamagedIndexes() throws IOException {
         for (boolean clean : new boolean[] {true, false}) {
-            MemoryDisk disk = logDirectory(clean);
+            SimDisk disk = logDirectory(clean);
             for (String suffix : List.of(".index", ".timeindex")) {
                 for (String path : files(disk, suffix)) {
                     damageEverything(disk, path, clean ? 1 : 13, (damaged, what) -> {
@@ -281,7 +281,7 @@ class DamageTest {
 
     @Test
     void missingIndexesAreRebuilt() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         for (String suffix : List.of(".index", ".timeindex")) {
             for (String path : files(disk, suffix)) {
                 disk.delete(path);
@@ -318,7 +318,7 @@ class DamageTest {
     @Test
     void damagedSideFilesNeverPreventAStart() throws IOException {
         for (boolean clean : new boolean[] {true, false}) {
-            MemoryDisk disk = logDirectory(clean);
+            SimDisk disk = logDirectory(clean);
             List<String> sideFiles = disk.paths().stream()
                     .filter(path -> !path.endsWith(".log") && !path.endsWith("index"))
                     .toList();
@@ -351,7 +351,7 @@ class DamageTest {
 
     @Test
     void aLostTopicIdCanBeAssignedAgain() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         disk.put(PARTITION + "/partition.metadata", new byte[] {1, 2, 3});
         var fixture = fixture(disk);
         fixture.open();
@@ -365,7 +365,7 @@ class DamageTest {
 
     @Test
     void aDamagedEpochFileIsBuiltAnewFromTheLog() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         disk.put(PARTITION + "/leader-epoch-checkpoint", "0\n2\n0 0\nx".getBytes(UTF_8));
         var fixture = fixture(disk);
         fixture.open();
@@ -376,7 +376,7 @@ class DamageTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anOldCopyOfTheEpochFileIsBuiltAnewFromTheLog(boolean clean) throws IOException {
-        MemoryDisk disk = logDirectory(clean);
+        SimDisk disk = logDirectory(clean);
         disk.put(PARTITION + "/leader-epoch-checkpoint", "0\n1\n0 0\n".getBytes(UTF_8));
         var fixture = fixture(disk);
         fixture.open();
@@ -386,7 +386,7 @@ class DamageTest {
 
     @Test
     void anIndexOfAnotherLogIsNoSignOfAMissingSegment() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         disk.put(PARTITION + "/00000000000000000002.index", new byte[0]);
         var fixture = fixture(disk);
         fixture.open();
@@ -395,7 +395,7 @@ class DamageTest {
 
     @Test
     void recoveryLeavesTheLogStartInAnEmptySegment() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         disk.put(files(disk, ".log").get(0), new byte[0]);
         disk.delete("recovery-point-offset-checkpoint");
         var fixture = fixture(disk).with("cleanup.policy", "compact");
@@ -411,7 +411,7 @@ class DamageTest {
      */
     @Test
     void damageInACleanlyClosedLogIsNeverServedAsValid() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         for (String path : files(disk, ".log")) {
             damageEverything(disk, path, 3, (damaged, what) -> {
                 var fixture = fixture(damaged);
@@ -446,7 +446,7 @@ class DamageTest {
 
     @Test
     void aDamagedSegmentWithoutSideFilesCanBeOpened() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         for (String path : disk.paths()) {
             if (!path.endsWith(".log") && !path.startsWith(".")) {
                 disk.delete(path);
@@ -482,7 +482,7 @@ class DamageTest {
 
     @Test
     void aLogWithoutItsSegmentsHasLostRecords() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         for (String path : files(disk, ".log")) {
             disk.delete(path);
         }
@@ -496,7 +496,7 @@ class DamageTest {
     @Test
     void aMissingOrEmptyEpochFileIsRebuiltFromTheLog() throws IOException {
         for (boolean missing : new boolean[] {true, false}) {
-            MemoryDisk disk = logDirectory(true);
+            SimDisk disk = logDirectory(true);
             if (missing) {
                 disk.delete(PARTITION + "/leader-epoch-checkpoint");
             } else {

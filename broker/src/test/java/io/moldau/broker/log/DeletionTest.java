@@ -3,13 +3,13 @@ package io.moldau.broker.log;
 import static io.moldau.broker.log.LogFixture.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.Disposal;
+import io.moldau.sim.disk.SimDisk;
 import org.junit.jupiter.api.Test;
 
 /** A new log does not inherit the checkpoint entries of a deleted log with the same name. */
 class DeletionTest {
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture = new LogFixture(disk).with("segment.bytes", 300);
 
     /** A flushed log with a start offset and a high watermark in the checkpoints. */
@@ -48,7 +48,7 @@ class DeletionTest {
         delete();
         fixture.scheduler.runReady();
         fixture.append(fixture.log(), Batches.of(2, 1));
-        disk.kill();
+        disk.processDied();
         var next = new LogFixture(disk);
         next.open();
         assertThat(next.log().logStartOffset()).isZero();
@@ -81,7 +81,7 @@ class DeletionTest {
         next.open();
         assertThat(next.log().logStartOffset()).isZero();
         next.append(next.log(), Batches.of(2, 1));
-        disk.kill();
+        disk.processDied();
         next.open();
         assertThat(next.log().endOffset()).isEqualTo(2);
     }

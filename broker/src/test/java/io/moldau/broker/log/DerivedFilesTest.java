@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ class DerivedFilesTest {
     private static final String COUNTS = "topic-0/moldau-abort-counts";
     private static final String FIRST = "topic-0/00000000000000000000";
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private LogFixture fixture = fixture();
 
     enum Harm {
@@ -130,7 +130,7 @@ class DerivedFilesTest {
         if (cleanStop) {
             fixture.close();
         } else {
-            disk.kill();
+            disk.processDied();
         }
         harm(names, harm);
         fixture = fixture();

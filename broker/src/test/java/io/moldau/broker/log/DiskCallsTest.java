@@ -3,10 +3,10 @@ package io.moldau.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Appends, reads at the end of the log and flushes make as few calls to the disk as they can. */
 class DiskCallsTest {
 
-    private final MemoryDisk disk = new MemoryDisk("disk");
+    private final SimDisk disk = new SimDisk("disk");
     private final LogFixture fixture = new LogFixture(disk);
 
     @Test
@@ -31,7 +31,7 @@ class DiskCallsTest {
     @ParameterizedTest
     @CsvSource({"segment.bytes, 1000", "segment.index.bytes, 48", "segment.ms, 7"})
     void aFollowerHasTheSameFilesHoweverBatchesAreGrouped(String limit, int value) throws IOException {
-        MemoryDisk other = new MemoryDisk("other");
+        SimDisk other = new SimDisk("other");
         LogFixture oneByOne = new LogFixture(other);
         for (LogFixture each : List.of(fixture, oneByOne)) {
             each.with(limit, value).with("index.interval.bytes", 1).open();

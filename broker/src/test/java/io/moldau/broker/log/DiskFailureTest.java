@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.directory.LogDir;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.broker.log.store.StoreReport;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Full and broken disks: one directory goes offline with a clear message, and the others work on. */
 class DiskFailureTest {
-    private final MemoryDisk disk = new MemoryDisk("/disk1");
-    private final MemoryDisk otherDisk = new MemoryDisk("/disk2");
+    private final SimDisk disk = new SimDisk("/disk1");
+    private final SimDisk otherDisk = new SimDisk("/disk2");
 
     @Test
     void aFullDiskTakesItsDirectoryOfflineAndReadsStillWork() {
@@ -30,7 +30,7 @@ class DiskFailureTest {
         fixture.open();
         Log log = fixture.log();
         fixture.append(log, Batches.ofSize(1000, 1));
-        disk.leaveRoom(500);
+        disk.limitSpace(500);
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.append(log, Batches.ofSize(1000, 1)))
                 .hasMessageContaining("/disk1")
                 .hasMessageContaining("make room");
@@ -42,7 +42,7 @@ class DiskFailureTest {
         assertThat(log.endOffset()).isEqualTo(1);
         assertThat(fixture.readAll(log, 0)).containsExactly(0L);
         // KAFKA-10778: nothing may be appended behind the rest of a failed write.
-        disk.makeRoom();
+        disk.heal();
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.append(log, Batches.ofSize(10, 1)));
         assertThat(fixture.readAll(log, 0)).containsExactly(0L);
         assertThat(fixture.failures).hasSize(1);
@@ -54,10 +54,10 @@ class DiskFailureTest {
         fixture.open();
         Log log = fixture.log();
         fixture.append(log, Batches.ofSize(1000, 1));
-        disk.leaveRoom(500);
+        disk.limitSpace(500);
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.append(log, Batches.ofSize(1000, 1)));
         fixture.close();
-        disk.makeRoom();
+        disk.heal();
         var next = new LogFixture(disk);
         next.open();
         assertThat(next.report().directories())
@@ -76,7 +76,7 @@ class DiskFailureTest {
         fixture.append(log, Batches.ofSize(10, 1));
         disk.fail("table", new IOException("no such device"));
         fixture.run(log::closeIdleFiles);
-        disk.leaveRoom(4);
+        disk.limitSpace(4);
         assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.append(log, Batches.ofSize(10, 1)));
         assertThat(log.endOffset()).isEqualTo(1);
     }
@@ -126,7 +126,7 @@ class DiskFailureTest {
     @Test
     void afterAFailedSyncARestartReportsLostWrites() {
         for (boolean stopped : new boolean[] {false, true}) {
-            var failing = new MemoryDisk("/failing");
+            var failing = new SimDisk("/failing");
             var fixture = new LogFixture(failing);
             fixture.open();
             Log log = fixture.log();
@@ -137,7 +137,7 @@ class DiskFailureTest {
             } else {
                 fixture.run(log::flush);
                 fixture.scheduler.runReady();
-                failing.kill();
+                failing.processDied();
             }
             failing.heal();
             var next = new LogFixture(failing);
@@ -160,7 +160,7 @@ class DiskFailureTest {
         disk.fail("force", new IOException("EIO"));
         fixture.run(log::flush);
         fixture.scheduler.advanceUntil(() -> !fixture.failures.isEmpty(), 1_000);
-        disk.kill();
+        disk.processDied();
         disk.heal();
         var next = new LogFixture(disk);
         next.open();
@@ -229,7 +229,7 @@ class DiskFailureTest {
         killedEarly.bootId = "second boot";
         killedEarly.open();
         assertThat(killedEarly.report().mayHaveLostWrites()).isTrue();
-        disk.kill();
+        disk.processDied();
         var stoppedEarly = new LogFixture(disk).withoutReport();
         stoppedEarly.bootId = "second boot";
         stoppedEarly.open();
@@ -240,7 +240,7 @@ class DiskFailureTest {
         reported.bootId = "second boot";
         reported.open();
         assertThat(reported.report().mayHaveLostWrites()).isTrue();
-        disk.kill();
+        disk.processDied();
         reported.open();
         assertThat(reported.report().mayHaveLostWrites()).isFalse();
     }
@@ -268,7 +268,7 @@ class DiskFailureTest {
         fixture.open();
         fixture.append(fixture.log(PARTITION), Batches.of(10, 1));
         fixture.close();
-        MemoryDisk holder = disk.exists(PARTITION.toString()) ? disk : otherDisk;
+        SimDisk holder = disk.exists(PARTITION.toString()) ? disk : otherDisk;
         for (String operation : List.of("list", "read")) {
             holder.fail(operation, new IOException("EIO"));
             fixture.open();
@@ -295,7 +295,7 @@ class DiskFailureTest {
         mounted.append(mounted.log(PARTITION), Batches.of(10, 1));
         mounted.close();
         boolean first = disk.exists(PARTITION.toString());
-        MemoryDisk mountPoint = new MemoryDisk(first ? "/disk1" : "/disk2");
+        SimDisk mountPoint = new SimDisk(first ? "/disk1" : "/disk2");
         var unmounted = first ? new LogFixture(mountPoint, otherDisk) : new LogFixture(disk, mountPoint);
         for (int start = 0; start < 3; start++) {
             unmounted.open();
@@ -358,10 +358,10 @@ class DiskFailureTest {
     @Test
     void ofTwoLogsOfAPartitionTheOneWrittenLastIsUsed() throws IOException {
         for (int index = 0; index < 2; index++) {
-            List<MemoryDisk> disks = List.of(new MemoryDisk("first"), new MemoryDisk("second"));
-            MemoryDisk newer = disks.get(index);
-            MemoryDisk older = disks.get(1 - index);
-            for (MemoryDisk one : List.of(older, newer)) {
+            List<SimDisk> disks = List.of(new SimDisk("first"), new SimDisk("second"));
+            SimDisk newer = disks.get(index);
+            SimDisk older = disks.get(1 - index);
+            for (SimDisk one : List.of(older, newer)) {
                 one.setTimeMs(one == newer ? 2_000 : 1_000);
                 var alone = new LogFixture(one);
                 alone.open();
@@ -403,7 +403,7 @@ class DiskFailureTest {
         fixture.open();
         fixture.append(fixture.log(PARTITION), Batches.of(1, 1));
         fixture.close();
-        MemoryDisk broken = disk.exists(PARTITION.toString()) ? disk : otherDisk;
+        SimDisk broken = disk.exists(PARTITION.toString()) ? disk : otherDisk;
         broken.fail("read", new IOException("EIO"));
         fixture.open();
         fixture.scheduler.runReady();
@@ -416,7 +416,7 @@ class DiskFailureTest {
     void aLogStaysUsableForReadersAfterAFailedTruncation() {
         boolean reached = true;
         for (int operations = 0; reached; operations++) {
-            var failing = new MemoryDisk("/failing");
+            var failing = new SimDisk("/failing");
             var fixture = new LogFixture(failing);
             fixture.open();
             Log log = fixture.log();
@@ -428,7 +428,7 @@ class DiskFailureTest {
             } catch (ApiException offline) {
                 assertThat(log.dir().isOnline()).isFalse();
             }
-            reached = failing.hasFailed();
+            reached = failing.isGone();
             failing.heal();
             try (LogSlice slice = fixture.onLoop(() -> log.read(log.logStartOffset(), 1, 100, true))) {
                 assertThat(slice.baseOffset()).isEqualTo(log.logStartOffset());

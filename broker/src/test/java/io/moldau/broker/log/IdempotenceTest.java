@@ -3,9 +3,9 @@ package io.moldau.broker.log;
 import static io.moldau.broker.log.LogContract.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class IdempotenceTest {
     private static final long PRODUCER = 42;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture = new LogFixture(disk);
     private Log log;
 
@@ -149,7 +149,7 @@ class IdempotenceTest {
     @Test
     void theWindowSurvivesAKill() {
         appendFive();
-        disk.kill();
+        disk.processDied();
         reopen();
         expectFive();
     }
@@ -165,7 +165,7 @@ class IdempotenceTest {
             while (fixture.segmentCount(log) < segments + 3) {
                 fixture.append(log, Batches.of(1, 1));
             }
-            disk.kill();
+            disk.processDied();
             reopen();
         }
         expectFive();
@@ -229,7 +229,7 @@ class IdempotenceTest {
                 .filteredOn(name -> name.endsWith(".snapshot"))
                 .allMatch(name -> Long.parseLong(name.substring(0, 20)) <= 5);
         assertThat(append(1, 0, 5).duplicate()).isFalse();
-        disk.kill();
+        disk.processDied();
         reopen();
         assertThat(append(1, 0, 6).duplicate()).isFalse();
     }
@@ -258,7 +258,7 @@ class IdempotenceTest {
 
     @Test
     void beyondTheBoundTheProducerThatWasSilentForLongestIsForgotten() {
-        disk.kill();
+        disk.processDied();
         fixture.maxProducers = 3;
         reopen();
         for (int producer = 0; producer < 3; producer++) {

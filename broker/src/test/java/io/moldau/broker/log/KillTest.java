@@ -2,8 +2,8 @@ package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -15,17 +15,17 @@ class KillTest {
 
     /** Does something to a log whose disk fails after some operations. */
     private interface Operation {
-        void run(LogFixture fixture, MemoryDisk disk, int operations) throws IOException;
+        void run(LogFixture fixture, SimDisk disk, int operations) throws IOException;
     }
 
-    private static LogFixture on(MemoryDisk disk) {
+    private static LogFixture on(SimDisk disk) {
         return new LogFixture(disk).with("segment.bytes", 300).with("segment.index.bytes", 500);
     }
 
     private static void atAnyOperation(Operation operation) throws IOException {
         boolean reached = true;
         for (int operations = 0; reached; operations++) {
-            var disk = new MemoryDisk("memory");
+            var disk = new SimDisk("memory");
             var fixture = on(disk);
             fixture.open();
             Log log = fixture.log();
@@ -33,9 +33,9 @@ class KillTest {
                 fixture.append(log, Batches.of(1, 1));
             }
             operation.run(fixture, disk, operations);
-            reached = disk.hasFailed();
+            reached = disk.isGone();
             disk.heal();
-            disk.kill();
+            disk.processDied();
 
             var next = on(disk);
             next.open();
@@ -66,7 +66,7 @@ class KillTest {
     @Test
     void duringTheRecoveryOfADamagedSegment() throws IOException {
         atAnyOperation((fixture, disk, operations) -> {
-            disk.kill();
+            disk.processDied();
             String path = "topic-0/%020d.log".formatted(4);
             byte[] damaged = disk.bytes(path);
             damaged[damaged.length - 3] ^= 1;

@@ -1,10 +1,10 @@
 package io.moldau.broker.log;
 
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.sim.disk.SimDisk;
 
 class LogOnMemoryTest extends LogContract {
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
 
     @Override
     Disk emptyDisk() {
@@ -13,6 +13,6 @@ class LogOnMemoryTest extends LogContract {
 
     @Override
     void releaseLock() {
-        disk.kill();
+        disk.processDied();
     }
 }

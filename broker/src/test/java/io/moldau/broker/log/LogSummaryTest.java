@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.recovery.LogSummary;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ class LogSummaryTest {
     private static final String SEGMENT = LIVE + "/00000000000000000000.log";
     private static final String INDEX = LIVE + "/00000000000000000000.index";
 
-    private final MemoryDisk disk = new MemoryDisk("disk");
+    private final SimDisk disk = new SimDisk("disk");
     private final LogFixture fixture = new LogFixture(disk).with("index.interval.bytes", 200);
 
     @BeforeEach

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ class ManyLogsTest {
 
     private static final int EPOCH = 3;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture = new LogFixture(disk);
 
     private List<String> syncs() {
@@ -117,7 +117,7 @@ class ManyLogsTest {
         Log log = fixture.log();
         fixture.append(log, Batches.of(2, 1), EPOCH);
         fixture.scheduler.runReady();
-        disk.kill();
+        disk.processDied();
 
         var next = new LogFixture(disk);
         next.open();
@@ -139,7 +139,7 @@ class ManyLogsTest {
         fixture.scheduler.runReady();
         LeaderEpochFile.write(
                 disk, LogFixture.PARTITION.toString(), List.of(new EpochStart(EPOCH, 0), new EpochStart(EPOCH + 1, 1)));
-        disk.kill();
+        disk.processDied();
 
         Log again = reopened("second boot");
 
@@ -162,7 +162,7 @@ class ManyLogsTest {
             log.advanceLogStartOffset(start);
         });
         fixture.scheduler.runReady();
-        disk.kill();
+        disk.processDied();
         disk.delete(OffsetCheckpoint.LOG_START_OFFSETS);
 
         Log again = reopened(bootId);
@@ -204,7 +204,7 @@ class ManyLogsTest {
 
     @Test
     void logsThatAreCreatedTogetherAreSpreadOverTheDirectories() {
-        var second = new MemoryDisk("second");
+        var second = new SimDisk("second");
         var spread = new LogFixture(disk, second).with("segment.index.bytes", 1_200);
         LogStore store = spread.open();
         List<Log> created = new ArrayList<>();

@@ -5,11 +5,11 @@ import static io.moldau.broker.log.LogFixture.PARTITION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.Disposal;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ class OldFormatTest {
     private static final String FIRST = PARTITION + "/00000000000000000000.log";
     private static final String SECOND = PARTITION + "/00000000000000000020.log";
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
 
     /** Twenty records of the smallest size. */
     private static byte[] records(int format) {

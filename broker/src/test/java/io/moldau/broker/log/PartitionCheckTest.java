@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.directory.LogDir;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.recovery.Damage;
 import io.moldau.broker.log.recovery.PartitionCheck;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ class PartitionCheckTest {
     private static final int LEADER_EPOCH_AT = 12;
     private static final int MAGIC_AT = 16;
 
-    private static List<Damage> check(MemoryDisk disk) throws IOException {
+    private static List<Damage> check(SimDisk disk) throws IOException {
         return new PartitionCheck(
                         new LogDir(disk, failure -> {}),
                         ShutdownMarker.read(disk).endOfLastRun("boot-1"))
@@ -39,7 +39,7 @@ class PartitionCheckTest {
 
     @Test
     void theNextStartAfterAKillCutsTheLogWhereTheCheckSays() throws IOException {
-        MemoryDisk disk = logDirectory(false);
+        SimDisk disk = logDirectory(false);
         disk.delete("recovery-point-offset-checkpoint");
         for (String path : files(disk, ".log")) {
             damageEverything(disk, path, 1, (damaged, what) -> {
@@ -67,7 +67,7 @@ class PartitionCheckTest {
 
     @Test
     void damageThatAStartDoesNotReadIsFoundAsWell() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         String first = files(disk, ".log").get(0);
         int batchBytes =
                 new RecordBatch().wrap(ByteBuffer.wrap(disk.bytes(first)), 0).sizeInBytes();
@@ -88,7 +88,7 @@ class PartitionCheckTest {
 
     @Test
     void indexesThatMisleadReadersAreFound() throws IOException {
-        MemoryDisk disk = logDirectory(true);
+        SimDisk disk = logDirectory(true);
         for (String suffix : new String[] {".index", ".timeindex"}) {
             String path = files(disk, suffix).get(0);
             int half = disk.bytes(path).length / 2;

@@ -3,8 +3,8 @@ package io.moldau.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.SegmentRetention.Reason;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.config.TopicConfig;
+import io.moldau.sim.disk.SimDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -104,7 +104,7 @@ class RetentionTest {
 
     /** Their timestamps lie 5 s in the past, an hour in the future, and 8 s in the past. */
     private static LogFixture logWithThreeSegments(String key, long value) {
-        LogFixture fixture = new LogFixture(new MemoryDisk("memory"))
+        LogFixture fixture = new LogFixture(new SimDisk("memory"))
                 .with("segment.bytes", 300)
                 .with("retention.ms", -1)
                 .with(key, value);

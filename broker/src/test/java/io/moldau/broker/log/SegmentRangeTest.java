@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.clean.ReadBuffer;
 import io.moldau.broker.log.clean.SegmentBatches;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.SegmentRange;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ class SegmentRangeTest {
     @ParameterizedTest
     @CsvSource({"10, 100, 1", "2000, 100, 2", "2500, 100, 2", "2500, 1500, 2", "2500, 9000, 2", "9000, 1500, 4"})
     void aStepOfARangeReadsTheWholeBatchesOfItsSlice(int sliceBytes, int bufferBytes, int expected) throws IOException {
-        LogFixture fixture = new LogFixture(new MemoryDisk("memory"));
+        LogFixture fixture = new LogFixture(new SimDisk("memory"));
         fixture.open();
         Log log = fixture.log();
         for (int i = 0; i < 4; i++) {
@@ -36,7 +36,7 @@ class SegmentRangeTest {
     @ParameterizedTest
     @CsvSource({"100000, 100, 4", "5000, 100, 7", "5000, 2, 2", "5000, 1, 1"})
     void rangesCoverTheOffsetsWithoutGaps(int rangeBytes, int maxRanges, int expected) {
-        LogFixture fixture = new LogFixture(new MemoryDisk("memory"))
+        LogFixture fixture = new LogFixture(new SimDisk("memory"))
                 .with("segment.bytes", 10_000)
                 .with("index.interval.bytes", 1);
         fixture.open();

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.StrayAlias;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.store.StrayDirectories;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class StrayDirectoriesTest {
     private static final String FIRST = "orders-0." + "1".repeat(32) + "-stray";
     private static final String SECOND = "orders-0." + "2".repeat(32) + "-stray";
 
-    private final MemoryDisk disk = new MemoryDisk("disk");
+    private final SimDisk disk = new SimDisk("disk");
 
     @Test
     void readsAStoredAliasAndIgnoresOneOfALaterVersion() throws IOException {

@@ -2,13 +2,13 @@ package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.Compression;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatchBuilder;
 import io.moldau.protocol.record.TimestampType;
+import io.moldau.sim.disk.SimDisk;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ class TimestampSearchTest {
 
     private static final int MANY = 1 << 30;
 
-    private final LogFixture fixture = new LogFixture(new MemoryDisk("disk"))
+    private final LogFixture fixture = new LogFixture(new SimDisk("disk"))
             .with("max.message.bytes", MANY)
             .with("segment.bytes", MANY);
 

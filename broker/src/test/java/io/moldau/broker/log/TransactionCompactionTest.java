@@ -2,11 +2,11 @@ package io.moldau.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.protocol.record.CompressionType;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class TransactionCompactionTest {
     private static final long BACKOFF_MS = 15_000;
     private static final long RETENTION_MS = 100_000;
 
-    private final LogFixture fixture = new LogFixture(new MemoryDisk("memory"))
+    private final LogFixture fixture = new LogFixture(new SimDisk("memory"))
             .with("cleanup.policy", "compact")
             .with("segment.bytes", 1_000)
             .with("segment.index.bytes", 1_000)

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.directory.LogDir;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.LogSlice;
@@ -12,6 +11,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class TransactionsTest {
     private static final String FIRST_INDEX = "topic-0/00000000000000000000.txnindex";
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture = new LogFixture(disk);
 
     private Log open() {
@@ -124,7 +124,7 @@ class TransactionsTest {
     @Test
     void surviveAKill() {
         withOneAbortedAndOneOpen();
-        disk.kill();
+        disk.processDied();
         Log again = open();
         replicateAll(again);
         assertOneAbortedAndOneOpen(again);
@@ -145,7 +145,7 @@ class TransactionsTest {
     void areTheSameOnAFollower() {
         Log leader = withOneAbortedAndOneOpen();
         ByteBuffer all = LogFixture.bytes(fixture.onLoop(() -> leader.read(0, 1 << 20, Long.MAX_VALUE, true)));
-        var follower = new LogFixture(new MemoryDisk("other"));
+        var follower = new LogFixture(new SimDisk("other"));
         follower.open();
         Log copy = follower.log();
         follower.onLoop(() -> copy.appendAsFollower(all, follower.nowMs()));
@@ -240,7 +240,7 @@ class TransactionsTest {
         write(log, Batches.of(1, 1_000));
         replicateAll(log);
         fixture.run(() -> log.advanceLogStartOffset(log.endOffset() - 1));
-        disk.kill();
+        disk.processDied();
 
         Log again = open();
         replicateAll(again);

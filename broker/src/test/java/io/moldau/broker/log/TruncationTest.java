@@ -3,8 +3,8 @@ package io.moldau.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TruncationTest {
     private static final long CHECKPOINT_MS = 6_000;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
     private final LogFixture fixture =
             new LogFixture(disk).with("segment.bytes", 500).with("segment.index.bytes", 500);
 

@@ -4,7 +4,6 @@ import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.quota.ReplicationQuota;
@@ -31,6 +30,7 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -62,7 +62,7 @@ public final class PartitionFixture {
 
     public final ManualScheduler scheduler;
     public final ManualLoop controllerLoop;
-    public final MemoryDisk disk = new MemoryDisk("disk");
+    public final SimDisk disk = new SimDisk("disk");
 
     /** The log directories of the next start. */
     final List<Disk> disks = new ArrayList<>(List.of(disk));

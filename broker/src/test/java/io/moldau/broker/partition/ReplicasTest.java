@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.Batches;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -19,6 +18,7 @@ import io.moldau.protocol.message.DescribeLogEndsResponse.LogEndPartitionResult;
 import io.moldau.protocol.message.DescribeLogEndsResponse.LogEndTopicResult;
 import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrPartitionState;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +193,7 @@ class ReplicasTest {
     /** Only what this broker cannot have yet is made anew while one of its directories is offline. */
     @Test
     void noLogIsCreatedThatMayBeInAnOfflineDirectory() {
-        MemoryDisk broken = new MemoryDisk("broken");
+        SimDisk broken = new SimDisk("broken");
         fixture.disks.add(broken);
         broken.fail("list", new IOException("broken"));
         fixture.restart();
@@ -245,7 +245,7 @@ class ReplicasTest {
 
     @Test
     void aDeletionIsNotConfirmedWhileADirectoryThatFailedAtStartMayHaveTheFiles() {
-        MemoryDisk broken = new MemoryDisk("broken");
+        SimDisk broken = new SimDisk("broken");
         fixture.disks.add(broken);
         broken.fail("list", new IOException("broken"));
         fixture.restart();

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.partition.AppendReply;
 import io.moldau.broker.partition.ReadRequest;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,7 +233,7 @@ class CopyingTest {
 
         assertThat(replies).containsExactly(ErrorCode.NONE);
         for (int broker : brokers) {
-            MemoryDisk disk = cluster.broker(broker).disk;
+            SimDisk disk = cluster.broker(broker).disk;
             disk.crash(new SplittableRandom(1));
             assertThat(OffsetCheckpoint.load(disk, OffsetCheckpoint.LOG_START_OFFSETS)
                             .get(ZERO, 0))

@@ -54,6 +54,12 @@ final class Directory implements Node {
         unsynced.add(change);
     }
 
+    /** Adds a name that no crash removes, and makes no other name durable. */
+    void putDurably(String name, Node node) {
+        change(names -> names.put(name, node));
+        durable.put(name, node);
+    }
+
     void sync() {
         durable.clear();
         durable.putAll(entries);
@@ -72,6 +78,12 @@ final class Directory implements Node {
     public void force() {
         sync();
         entries.values().forEach(Node::force);
+    }
+
+    @Override
+    public void loseAllButAppends() {
+        unsynced.clear();
+        durable.values().forEach(Node::loseAllButAppends);
     }
 
     @Override

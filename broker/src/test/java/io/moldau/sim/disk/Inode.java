@@ -55,6 +55,14 @@ final class Inode implements Node {
     }
 
     @Override
+    public void loseAllButAppends() {
+        if (!unforced.stream()
+                .allMatch(change -> change instanceof Change.Write write && !write.mapped() && write.at() >= durable.size())) {
+            unforced.clear();
+        }
+    }
+
+    @Override
     public void crash(RandomGenerator chance) {
         int kept = chance.nextInt(unforced.size() + 1);
         for (int i = 0; i < unforced.size(); i++) {

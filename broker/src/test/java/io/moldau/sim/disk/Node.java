@@ -11,6 +11,9 @@ sealed interface Node permits Directory, Inode {
     /** Restores the content that a crash leaves. */
     void crash(RandomGenerator chance);
 
+    /** Forgets the changes that are not durable, except those of a file that has only grown; a crash follows. */
+    void loseAllButAppends();
+
     /** An independent copy of the present content, all of it durable. */
     Node copy();
 }

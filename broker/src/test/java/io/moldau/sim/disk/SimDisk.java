@@ -1,5 +1,7 @@
 package io.moldau.sim.disk;
 
+import io.moldau.protocol.runtime.ManualClock;
+import java.util.function.LongSupplier;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -8,7 +10,6 @@ import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
 import io.moldau.broker.log.disk.WritesLostException;
-import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.sim.runtime.ProcessDeath;
 import java.io.FileNotFoundException;
@@ -24,7 +25,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One log directory of one machine. It outlives the processes that use it. */
+/**
+ * One log directory of one machine. It outlives the processes that use it. Several threads may use the names at once;
+ * the caller orders the writes to one file, and the faults.
+ */
 public final class SimDisk implements Disk {
 
     /** The operations that can fail. */
@@ -50,6 +54,8 @@ public final class SimDisk implements Disk {
 
     private final String name;
     private final Clock clock;
+    private final Calls calls = new Calls();
+    private LongSupplier wallMs;
     private final Directory root = new Directory();
     private final List<Fault> faults = new ArrayList<>();
     private long freeBytes = CAPACITY_BYTES;
@@ -69,6 +75,18 @@ public final class SimDisk implements Disk {
     public SimDisk(String name, Clock clock) {
         this.name = name;
         this.clock = clock;
+        this.wallMs = clock::wallMs;
+    }
+
+    /** A disk on which time stands still, at one millisecond after 1970 until {@link #setTimeMs}. */
+    public SimDisk(String name) {
+        this(name, new ManualClock());
+        setTimeMs(1);
+    }
+
+    /** Gives all later changes of files this modification time. */
+    public void setTimeMs(long nowMs) {
+        wallMs = () -> nowMs;
     }
 
     /**
@@ -127,6 +145,15 @@ public final class SimDisk implements Disk {
         root.crash(chance);
     }
 
+    /**
+     * A crash of the machine that keeps nothing by luck, so that one run shows a missing force or sync: it undoes every
+     * change that is not durable, except a random prefix of the writes to a file that has only grown.
+     */
+    public void crash(RandomGenerator chance) {
+        root.loseAllButAppends();
+        machineCrashed(chance);
+    }
+
     /** Puts an empty disk in the place of this one. */
     public void replace() {
         root.entries().clear();
@@ -172,6 +199,24 @@ public final class SimDisk implements Disk {
         }
     }
 
+    /** Creates or replaces a file, durably, and creates the directories that it needs. */
+    public void put(String path, byte[] content) {
+        Inode file = new Inode();
+        file.change(new Change.Write(0, content.clone(), false), wallMs());
+        file.force();
+        put(path, file);
+    }
+
+    private void put(String path, Node node) {
+        String parent = parentOf(path);
+        if (!parent.isEmpty()) {
+            put(parent, findNode(parent) instanceof Directory present ? present : new Directory());
+        }
+        if ((parent.isEmpty() ? root : findNode(parent)) instanceof Directory directory) {
+            directory.putDurably(childOf(path), node);
+        }
+    }
+
     /** The present content of a file, whatever fault the disk has. */
     public byte[] bytes(String path) {
         if (findNode(path) instanceof Inode file) {
@@ -210,8 +255,38 @@ public final class SimDisk implements Disk {
         faults.add(new Fault(operation, pathPart));
     }
 
+    /**
+     * Makes one kind of call throw {@code error}, until {@link #heal}: {@code open}, {@code table}, {@code list}, {@code
+     * mkdir}, {@code rename}, {@code delete}, {@code sync}, and of an open file {@code read}, {@code write}, {@code
+     * truncate}, {@code force}. A failed {@code force} or {@code sync} throws a {@link WritesLostException}.
+     */
+    public void fail(String call, IOException error) {
+        calls.fail(call, error);
+    }
+
+    /** Makes all calls after the next {@code count} fail, until {@link #heal}. */
+    public void failAfter(int count) {
+        calls.failAfter(count);
+    }
+
+    /** Whether a call has failed because of {@link #failAfter}, since the last {@link #heal}. */
+    public boolean isGone() {
+        return calls.isGone();
+    }
+
+    /** Starts to record the calls. */
+    public void recordCalls() {
+        calls.record();
+    }
+
+    /** The calls since {@link #recordCalls}, for example {@code "force topic-0/00..0.log"}. */
+    public List<String> calls() {
+        return calls.recorded();
+    }
+
     /** Ends all failures and frees space. */
     public void heal() {
+        calls.heal();
         faults.clear();
         freeBytes = CAPACITY_BYTES;
     }
@@ -240,60 +315,61 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public DiskFile open(String path, Access access) throws IOException {
-        check(Operation.OPEN, path);
+    public synchronized DiskFile open(String path, Access access) throws IOException {
+        check("open", Operation.OPEN, path);
         return new SimFile(this, path, access == Access.READ ? inode(path) : findOrCreate(path));
     }
 
     @Override
-    public Table openTable(String path) throws IOException {
-        check(Operation.OPEN, path);
+    public synchronized Table openTable(String path) throws IOException {
+        check("table", Operation.OPEN, path);
         Inode inode = inode(path);
         return new SimTable(this, path, inode, inode.content().size());
     }
 
     @Override
-    public WritableTable openTable(String path, long capacityBytes) throws IOException {
-        check(Operation.OPEN, path);
+    public synchronized WritableTable openTable(String path, long capacityBytes) throws IOException {
+        check("table", Operation.OPEN, path);
         Inode inode = findOrCreate(path);
-        inode.change(new Change.Resize(Math.toIntExact(capacityBytes)), clock.wallMs());
+        inode.change(new Change.Resize(Math.toIntExact(capacityBytes)), wallMs());
         return new SimTable(this, path, inode, Math.toIntExact(capacityBytes));
     }
 
     @Override
-    public List<String> list(String directory) throws IOException {
+    public synchronized List<String> list(String directory) throws IOException {
+        calls.add("list", directory);
         return List.copyOf(directory(directory).entries().keySet());
     }
 
     @Override
-    public boolean exists(String path) {
+    public synchronized boolean exists(String path) {
         return path.isEmpty() || findNode(path) != null;
     }
 
     @Override
-    public boolean isDirectory(String path) {
+    public synchronized boolean isDirectory(String path) {
         return path.isEmpty() || findNode(path) instanceof Directory;
     }
 
     @Override
-    public long size(String path) throws IOException {
+    public synchronized long size(String path) throws IOException {
         return inode(path).content().size();
     }
 
     @Override
-    public long lastModifiedMs(String path) throws IOException {
+    public synchronized long lastModifiedMs(String path) throws IOException {
         // The log directory keeps no time, and always counts as just modified.
-        return path.isEmpty() ? clock.wallMs() : inode(path).modifiedMs();
+        return path.isEmpty() ? wallMs() : inode(path).modifiedMs();
     }
 
     @Override
-    public void setLastModifiedMs(String path, long timeMs) throws IOException {
+    public synchronized void setLastModifiedMs(String path, long timeMs) throws IOException {
         inode(path).modifyAt(timeMs);
     }
 
     @Override
-    public void createDirectory(String path) throws IOException {
-        check(Operation.NAMES, path);
+    public synchronized void createDirectory(String path) throws IOException {
+        check("mkdir", Operation.NAMES, path);
         if (!exists(path)) {
             takeSpace(path, 1);
             Directory created = new Directory();
@@ -303,8 +379,8 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public void rename(String from, String to) throws IOException {
-        check(Operation.NAMES, from);
+    public synchronized void rename(String from, String to) throws IOException {
+        check("rename", Operation.NAMES, from);
         Directory parent = directory(parentOf(from));
         String oldName = childOf(from);
         String newName = childOf(to);
@@ -322,8 +398,8 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public void delete(String path) throws IOException {
-        check(Operation.NAMES, path);
+    public synchronized void delete(String path) throws IOException {
+        check("delete", Operation.NAMES, path);
         if (!exists(path)) {
             return;
         }
@@ -336,8 +412,8 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public void syncDirectory(String path) throws IOException {
-        check(Operation.FORCE, path);
+    public synchronized void syncDirectory(String path) throws IOException {
+        check("sync", Operation.FORCE, path);
         directory(path).sync();
     }
 
@@ -352,17 +428,18 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public DirectoryLock lock(String path) throws IOException {
+    public synchronized DirectoryLock lock(String path) throws IOException {
         if (locks.contains(path)) {
             throw new DirectoryLockedException(name + " is in use by another process, which holds " + path);
         }
+        calls.add("open", path);
         findOrCreate(path);
         locks.add(path);
         return () -> locks.remove(path);
     }
 
-    Clock clock() {
-        return clock;
+    long wallMs() {
+        return wallMs.getAsLong();
     }
 
     /** Called before each change; kills the process if {@link #dieAfter} asked for it. */
@@ -374,6 +451,12 @@ public final class SimDisk implements Disk {
         if (fatal) {
             throw new ProcessDeath(path);
         }
+    }
+
+    /** Counts a call, and throws if a fault is set for it. */
+    void check(String call, Operation operation, String path) throws IOException {
+        calls.add(call, path);
+        check(operation, path);
     }
 
     /** Throws if a fault is set for this operation and file. */

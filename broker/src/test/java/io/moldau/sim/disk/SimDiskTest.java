@@ -9,7 +9,6 @@ import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskContract;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.disk.DiskFullException;
-import io.moldau.protocol.runtime.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -24,7 +23,7 @@ class SimDiskTest extends DiskContract {
     }
 
     private static SimDisk newDisk() {
-        return new SimDisk("disk", new ManualClock());
+        return new SimDisk("disk");
     }
 
     private static void append(Disk disk, String path, String text, boolean force) throws IOException {
@@ -117,5 +116,34 @@ class SimDiskTest extends DiskContract {
         disk.rot("log", new SplittableRandom(3));
         byte[] now = content(disk, "log").getBytes(UTF_8);
         assertThat(now).isNotEqualTo("abc".getBytes(UTF_8));
+    }
+
+    @Test
+    void anUnluckyCrashKeepsForcedBytesAndLosesAllOtherNamesAndTruncations() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            SimDisk disk = newDisk();
+            append(disk, "forced", "abc", true);
+            append(disk, "truncated", "abc", true);
+            disk.syncDirectory("");
+            append(disk, "forced", "def", false);
+            disk.open("truncated", Access.WRITE).truncate(1);
+            append(disk, "never", "x", false);
+            disk.crash(new SplittableRandom(seed));
+            assertThat(disk.list("")).containsExactly("forced", "truncated");
+            assertThat(content(disk, "forced")).startsWith("abc").hasSizeBetween(3, 6);
+            assertThat(content(disk, "truncated")).isEqualTo("abc");
+        }
+    }
+
+    @Test
+    void failsTheChosenCall() throws IOException {
+        SimDisk disk = newDisk();
+        DiskFile file = disk.open("x", Access.WRITE);
+        disk.fail("force", new IOException("EIO"));
+        disk.recordCalls();
+        assertThatThrownBy(file::force).hasMessage("EIO");
+        disk.heal();
+        file.force();
+        assertThat(disk.calls()).containsExactly("force x", "force x");
     }
 }

@@ -30,7 +30,7 @@ final class SimFile implements DiskFile {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
         checkOpen();
-        disk.check(Operation.READ, path);
+        disk.check("read", Operation.READ, path);
         int count = (int) Math.max(0, Math.min(into.remaining(), inode.content().size() - position));
         byte[] bytes = new byte[count];
         inode.content().read((int) Math.min(position, Integer.MAX_VALUE), bytes, 0, count);
@@ -41,30 +41,30 @@ final class SimFile implements DiskFile {
     @Override
     public void write(ByteBuffer from, long position) throws IOException {
         checkOpen();
-        disk.check(Operation.WRITE, path);
+        disk.check("write", Operation.WRITE, path);
         int at = Math.toIntExact(position);
         long growth = Math.max(0, at + from.remaining() - inode.content().allocated());
         long missing = Math.max(0, growth - disk.usableBytes());
         byte[] fits = new byte[(int) Math.max(0, from.remaining() - missing)];
         from.get(fits);
         disk.takeSpace(path, growth - missing);
-        inode.change(new Change.Write(at, fits, false), disk.clock().wallMs());
+        inode.change(new Change.Write(at, fits, false), disk.wallMs());
         disk.takeSpace(path, missing);
     }
 
     @Override
     public void force() throws IOException {
         checkOpen();
-        disk.check(Operation.FORCE, path);
+        disk.check("force", Operation.FORCE, path);
         inode.force();
     }
 
     @Override
     public void truncate(long sizeBytes) throws IOException {
         checkOpen();
-        disk.check(Operation.WRITE, path);
+        disk.check("truncate", Operation.WRITE, path);
         if (sizeBytes < inode.content().size()) {
-            inode.change(new Change.Resize((int) sizeBytes), disk.clock().wallMs());
+            inode.change(new Change.Resize((int) sizeBytes), disk.wallMs());
         }
     }
 

@@ -75,12 +75,12 @@ final class SimTable implements WritableTable {
             throw new IllegalStateException("no space reserved in " + path + " up to " + end);
         }
         disk.beforeChange(path);
-        inode.change(new Change.Write((int) position, value, true), disk.clock().wallMs());
+        inode.change(new Change.Write((int) position, value, true), disk.wallMs());
     }
 
     @Override
     public void closeAt(long size) {
-        inode.change(new Change.Resize((int) size), disk.clock().wallMs());
+        inode.change(new Change.Resize((int) size), disk.wallMs());
     }
 
     @Override

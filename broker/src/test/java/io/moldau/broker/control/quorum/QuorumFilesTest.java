@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.config.HostPort;
 import io.moldau.controller.store.ClusterIdNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.raft.QuorumImage;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ class QuorumFilesTest {
     void aPowerLossLeavesTheFormerFileOrTheNewOneBesideIt() throws IOException {
         boolean done = false;
         for (int steps = 0; !done; steps++) {
-            MemoryDisk disk = new MemoryDisk("logs");
+            SimDisk disk = new SimDisk("logs");
             found(disk, 1_000);
             disk.failAfter(steps);
             try {

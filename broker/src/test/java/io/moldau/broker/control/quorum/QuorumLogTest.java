@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.disk.WritesLostException;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.controller.store.raft.QuorumImage;
@@ -16,6 +15,7 @@ import io.moldau.protocol.message.quorum.StorageChange.Identity;
 import io.moldau.protocol.message.quorum.StorageChange.Snapshot;
 import io.moldau.protocol.message.quorum.StorageChange.Truncation;
 import io.moldau.protocol.message.quorum.StorageChange.Vote;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ class QuorumLogTest {
 
     private static final String LAST_STATE = STATES.get(WRITES.size());
 
-    private final MemoryDisk disk = new MemoryDisk("logs");
+    private final SimDisk disk = new SimDisk("logs");
 
     @Test
     void keepsEverythingInOnePlainFile(@TempDir Path directory) throws IOException {
@@ -98,7 +98,7 @@ class QuorumLogTest {
 
     @Test
     void isFoundInAnyLogDirectoryButNotInTwo() throws IOException {
-        MemoryDisk added = new MemoryDisk("added");
+        SimDisk added = new SimDisk("added");
         List<Disk> disks = List.of(added, disk);
         assertThat(QuorumLog.locate(disks)).isSameAs(added);
 
@@ -111,7 +111,7 @@ class QuorumLogTest {
 
     @Test
     void theFileOfAStartWithoutTheVotersDirectoryDoesNotCount() throws IOException {
-        MemoryDisk other = new MemoryDisk("other");
+        SimDisk other = new SimDisk("other");
         write(disk, WRITES);
         write(other, List.of(List.of(new Identity(bytes("observer")))));
 
@@ -122,7 +122,7 @@ class QuorumLogTest {
     void aPowerLossAtAnyStepKeepsCompletedWritesAndAllOrNothingOfTheNext() throws IOException {
         int completed = 0;
         for (int steps = 0; completed < WRITES.size(); steps++) {
-            var failing = new MemoryDisk("logs");
+            var failing = new SimDisk("logs");
             failing.failAfter(steps);
             completed = write(failing, WRITES);
             failing.heal();

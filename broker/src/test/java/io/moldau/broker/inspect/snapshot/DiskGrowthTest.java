@@ -2,21 +2,21 @@ package io.moldau.broker.inspect.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.runtime.ManualClock;
 import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.disk.SimDisk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DiskGrowthTest {
     private final ManualClock clock = new ManualScheduler().clock();
-    private final MemoryDisk disk = new MemoryDisk("d");
+    private final SimDisk disk = new SimDisk("d");
     private final DiskGrowth growth = new DiskGrowth(List.of(disk), clock);
 
     private @Nullable Long sample(long afterMs, long freeBytes) {
         clock.advance(afterMs);
-        disk.leaveRoom(freeBytes);
+        disk.limitSpace(freeBytes);
         growth.sample();
         return growth.bytesPerSecond("d");
     }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CheckpointFilesTest {
     private static final String OFFSETS = OffsetCheckpoint.RECOVERY_POINTS;
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
 
     @BeforeEach
     void createDirectory() throws IOException {

@@ -3,9 +3,9 @@ package io.moldau.broker.log.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.controller.store.WitnessNode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.disk.SimDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Stored samples of version 1 of each format: every later release must read them. */
 class OwnFilesTest {
 
-    private final MemoryDisk disk = new MemoryDisk("disk");
+    private final SimDisk disk = new SimDisk("disk");
 
     @Test
     void theNoteOfAStray() throws Exception {

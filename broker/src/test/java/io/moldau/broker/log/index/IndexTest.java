@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.log.disk.DiskFullException;
-import io.moldau.broker.log.disk.MemoryDisk;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class IndexTest {
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
 
     private OffsetIndex offsets(int entries, long maxBytes) throws IOException {
         OffsetIndex index = OffsetIndex.fresh(disk, "o.index", 100, maxBytes);
@@ -100,9 +100,9 @@ class IndexTest {
     @Test
     void aFullDiskFailsTheReservation() throws IOException {
         OffsetIndex index = offsets(1, 1000);
-        disk.leaveRoom(4);
+        disk.limitSpace(4);
         assertThatThrownBy(() -> index.reserve(1)).isInstanceOf(DiskFullException.class);
-        disk.makeRoom();
+        disk.heal();
         index.reserve(1);
         index.maybeAppend(200, 9000);
         assertThat(index.floorPosition(200)).isEqualTo(9000);

@@ -2,13 +2,13 @@ package io.moldau.broker.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.protocol.record.Codecs;
 import io.moldau.protocol.record.Compression;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatchBuilder;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class StaleFilesTest {
     private static final String BASE = "%020d";
 
-    private final MemoryDisk disk = new MemoryDisk("memory");
+    private final SimDisk disk = new SimDisk("memory");
 
     @BeforeEach
     void createDirectory() throws IOException {

@@ -16,7 +16,6 @@ import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.disk.Disk.Access;
 import io.moldau.broker.log.disk.DiskFile;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.recovery.SegmentRecovery;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
@@ -33,6 +32,7 @@ import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.runtime.ManualLoop;
 import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.disk.SimDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
     private static final BrokerConfig BROKER = BrokerConfig.of(Map.of("broker.id", "1"));
     private static final long HANG_MS = 600_000;
 
-    final MemoryDisk disk = new MemoryDisk("memory");
+    final SimDisk disk = new SimDisk("memory");
     final List<Finding> findings = new ArrayList<>();
     final ManualScheduler scheduler;
     Log log;

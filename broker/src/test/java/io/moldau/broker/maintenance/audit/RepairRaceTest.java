@@ -85,7 +85,7 @@ class RepairRaceTest {
             }
             assertThat(replica.disk.paths()).noneMatch(path -> path.endsWith(".cleaned") || path.endsWith(".swap"));
             replica.isCancelled = false;
-            replica.disk.makeRoom();
+            replica.disk.heal();
             replica.audit();
             replica.restart();
             assertThat(replica.readFrom(event == Event.RETENTION ? 24 : 0))
@@ -106,7 +106,7 @@ class RepairRaceTest {
             case DELETION -> replica.run(() -> log.abandon(() -> {}));
             case CANCELLATION -> replica.isCancelled = true;
             case SECOND_AUDIT -> replica.await(replica.beginAudit(false));
-            case FULL_DISK -> replica.disk.leaveRoom(10_000);
+            case FULL_DISK -> replica.disk.limitSpace(10_000);
         }
     }
 }

@@ -11,13 +11,13 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.OffsetCheckpoint;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.WitnessFile;
-import io.moldau.broker.log.disk.MemoryDisk;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.message.BrokerInventory;
 import io.moldau.protocol.message.BrokerInventory.InventoryLog;
 import io.moldau.protocol.message.OffsetCommitKey;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class InventoriesTest {
 
     private static final Uuid ID = new Uuid(1, 1);
 
-    private final MemoryDisk disk = new MemoryDisk("logs");
+    private final SimDisk disk = new SimDisk("logs");
 
     private void log(String directory, RecordBatch batch) throws IOException {
         batch.setPartitionLeaderEpoch(4);
@@ -77,7 +77,7 @@ class InventoriesTest {
 
     @Test
     void directoriesOfAnotherBrokerOrClusterAreRefused() throws IOException {
-        MemoryDisk second = new MemoryDisk("more");
+        SimDisk second = new SimDisk("more");
         disk.createDirectory("");
         second.createDirectory("");
         assertThatThrownBy(() -> Inventories.take(List.of(disk), -1, 0)).hasMessageContaining("neither broker.id");
