@@ -2,7 +2,7 @@ package io.moldau.producer;
 
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.runtime.ManualLoop;
+import io.moldau.sim.runtime.SimLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class FakeCluster implements Cluster {
     /** The response is late. */
     record Delay(long ms) implements Fate {}
 
-    private final ManualLoop loop;
+    private final SimLoop loop;
     private final Map<String, Integer> topics = new HashMap<>();
     private final Map<TopicPartition, FakeLog> logs = new HashMap<>();
     private final Map<TopicPartition, Integer> leaders = new HashMap<>();
@@ -65,7 +65,7 @@ final class FakeCluster implements Cluster {
     private Consumer<String> onRefused = reason -> {};
     private Runnable listener = () -> {};
 
-    FakeCluster(ManualLoop loop) {
+    FakeCluster(SimLoop loop) {
         this.loop = loop;
     }
 

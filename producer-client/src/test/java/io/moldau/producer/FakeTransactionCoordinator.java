@@ -6,7 +6,7 @@ import io.moldau.producer.Cluster.NotAssigned;
 import io.moldau.protocol.api.ConsumerGroupMetadata;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.runtime.ManualLoop;
+import io.moldau.sim.runtime.SimLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,7 +23,7 @@ final class FakeTransactionCoordinator implements TransactionCoordinator {
 
     private static final long LATENCY_MS = 3;
 
-    private final ManualLoop loop;
+    private final SimLoop loop;
     final List<String> requests = new ArrayList<>();
     final Deque<ErrorCode> errors = new ArrayDeque<>();
     final Set<TopicPartition> partitions = new HashSet<>();
@@ -37,7 +37,7 @@ final class FakeTransactionCoordinator implements TransactionCoordinator {
     /** The same of the present one. */
     boolean raisesEpoch;
 
-    FakeTransactionCoordinator(ManualLoop loop) {
+    FakeTransactionCoordinator(SimLoop loop) {
         this.loop = loop;
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.config.ProducerConfig;
 import io.moldau.protocol.metrics.ClientMetrics;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** A producer in virtual time with a cluster in memory. */
 final class Harness {
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualLoop loop = scheduler.loop("producer");
+    final Timeline scheduler = new Timeline();
+    final SimLoop loop = scheduler.loop("producer");
     final FakeCluster cluster = new FakeCluster(loop);
     final FakeTransactionCoordinator coordinator = new FakeTransactionCoordinator(loop);
     final ProducerConfig config;

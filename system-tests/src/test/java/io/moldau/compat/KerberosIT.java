@@ -49,7 +49,7 @@ class KerberosIT {
         kdc = new Kdc(directory, "alice", SERVICE);
         ticketCache = directory.resolve("tickets").toString();
         System.setProperty(KRB5_CONF, directory.resolve("krb5.conf").toString());
-        sasl.clock.jumpWall(System.currentTimeMillis() - sasl.clock.wallMs());
+        sasl.clock.jump(System.currentTimeMillis() - sasl.clock.wallMs());
         server = server("DEFAULT");
         alice = client(kdc.jaas("alice"));
     }

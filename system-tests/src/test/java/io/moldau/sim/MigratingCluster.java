@@ -56,8 +56,7 @@ final class MigratingCluster {
     }
 
     SimZooKeeper store(StoreKind kind) {
-        return stores.computeIfAbsent(
-                kind, any -> new SimZooKeeper(new StoreSchedule(timeline), new SimClock(timeline)));
+        return stores.computeIfAbsent(kind, any -> new SimZooKeeper(timeline, new SimClock(timeline)));
     }
 
     MemoryTree tree(StoreKind kind) {

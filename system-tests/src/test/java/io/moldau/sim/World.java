@@ -85,7 +85,7 @@ public final class World {
         this.seed = seed;
         this.timeline = new Timeline(new SplittableRandom(seed));
         this.network = new SimNetwork(timeline);
-        this.zooKeeper = new SimZooKeeper(new StoreSchedule(timeline), new SimClock(timeline));
+        this.zooKeeper = new SimZooKeeper(timeline, new SimClock(timeline));
         this.quorum = new SimQuorum(zooKeeper.tree());
         this.store = new StoreView(zooKeeper.tree());
         this.lostWrites = new LostWrites(store);

@@ -10,7 +10,7 @@ import io.moldau.config.SecurityProtocol;
 import io.moldau.http.Site.Route;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.Timeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -249,7 +249,7 @@ class HttpPortTest {
                 HttpPort.serve(
                         channel.pipeline(),
                         new HttpConnection(
-                                site, new HostCheck(Set::of), new ManualScheduler().loop("http"), Map.of(), limits));
+                                site, new HostCheck(Set::of), new Timeline().loop("http"), Map.of(), limits));
             }
         });
     }

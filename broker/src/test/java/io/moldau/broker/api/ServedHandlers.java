@@ -12,18 +12,18 @@ import io.moldau.config.QuotaEntity;
 import io.moldau.config.QuotaType;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Call;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcChannel;
 import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +40,8 @@ public final class ServedHandlers {
     private static final int TIMEOUT_MS = 60_000;
     private static final long HEAP_BYTES = 1L << 30;
 
-    private final ManualScheduler scheduler;
-    private final ManualLoop client;
+    private final Timeline scheduler;
+    private final SimLoop client;
     private final SocketServer server;
     private final RpcChannel channel;
 
@@ -66,22 +66,21 @@ public final class ServedHandlers {
         }
     }
 
-    public ServedHandlers(ManualScheduler scheduler, ApiHandler<?>... handlers) {
+    public ServedHandlers(Timeline scheduler, ApiHandler<?>... handlers) {
         this(scheduler, Identity.ANONYMOUS, handlers);
     }
 
     /** @param identity of the client, which uses SASL unless it is anonymous */
-    public ServedHandlers(ManualScheduler scheduler, Identity identity, ApiHandler<?>... handlers) {
+    public ServedHandlers(Timeline scheduler, Identity identity, ApiHandler<?>... handlers) {
         this(scheduler, identity, null, List.of(handlers));
     }
 
     /** @param acls null without an authorizer */
-    public ServedHandlers(
-            ManualScheduler scheduler, Identity identity, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) {
+    public ServedHandlers(Timeline scheduler, Identity identity, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) {
         boolean isAnonymous = identity.equals(Identity.ANONYMOUS);
         this.scheduler = scheduler;
         this.client = scheduler.loop("client");
-        ManualTransport transport = new ManualTransport(scheduler);
+        SimTransport transport = new SimTransport(scheduler);
         Loop network = scheduler.loop("network");
         transport.acceptOn(network);
         server = new SocketServer(

@@ -15,7 +15,6 @@ import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.QuotaType;
-import io.moldau.controller.store.MemoryTree;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.FetchRequest;
@@ -24,10 +23,11 @@ import io.moldau.protocol.message.FetchRequest.FetchTopic;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceResponse;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ class ThrottlingTest {
             ProduceRequest.builder().transactionalId("x".repeat(4_000)).build();
 
     private final PartitionFixture broker = new PartitionFixture(1);
-    private final ManualScheduler scheduler = broker.scheduler;
+    private final Timeline scheduler = broker.scheduler;
     private final List<Request> begun = new ArrayList<>();
     private final FetchHandler fetches = new FetchHandler(
             broker.partitions(),
@@ -225,7 +225,7 @@ class ThrottlingTest {
     @Test
     void aReplicaIdExemptsNoClientWithoutClusterAction() {
         AclFeed noAcls = new AclFeed(
-                new MemoryTree(scheduler.clock()).connect(broker.controllerLoop),
+                new SimZooKeeper(scheduler).connect(broker.controllerLoop),
                 new AuthorizerConfig(true, Set.of(), false));
         served = new ServedHandlers(scheduler, Identity.ANONYMOUS, noAcls, List.of(fetches));
         exceedFetchQuota();

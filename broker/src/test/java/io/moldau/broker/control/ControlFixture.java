@@ -5,13 +5,13 @@ import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataBroker;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataEndpoint;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,9 +23,9 @@ final class ControlFixture {
     static final int TIMEOUT_MS = 1_000;
     static final String LISTENER = "PLAINTEXT";
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualTransport transport = new ManualTransport(scheduler);
-    final ManualLoop loop = scheduler.loop("home");
+    final Timeline scheduler = new Timeline();
+    final SimTransport transport = new SimTransport(scheduler);
+    final SimLoop loop = scheduler.loop("home");
     final MetadataCache metadata = new MetadataCache(loop);
     final FakeBroker two = new FakeBroker(transport);
     final FakeBroker three = new FakeBroker(transport);

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.controller.store.ControllerEpochNode;
-import io.moldau.controller.store.MemoryStore;
-import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
@@ -19,6 +17,8 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataBroker;
 import io.moldau.protocol.message.UpdateMetadataResponse;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +30,9 @@ class ControllerRequestsTest {
 
     private final PartitionFixture broker = new PartitionFixture(1);
     private final MetadataCache metadata = new MetadataCache(broker.controllerLoop);
-    private final MemoryTree tree = new MemoryTree(broker.scheduler.clock());
-    private final MemoryStore controller = tree.connect(broker.controllerLoop);
-    private final LaggingStore store = new LaggingStore(tree.connect(broker.controllerLoop));
+    private final SimZooKeeper zooKeeper = new SimZooKeeper(broker.scheduler);
+    private final SimStore controller = zooKeeper.connect(broker.controllerLoop);
+    private final LaggingStore store = new LaggingStore(zooKeeper.connect(broker.controllerLoop));
     private final ControllerRequests requests =
             new ControllerRequests(PartitionFixture.BROKER, broker.controllerLoop, store, metadata, broker.replicas());
     private final List<ErrorCode> answers = new ArrayList<>();
@@ -101,7 +101,7 @@ class ControllerRequestsTest {
         updateMetadata(2, 1);
         broker.scheduler.advance(10_000);
         assertThat(answers).isEmpty();
-        store.server.resume();
+        store.server.reconnect();
         broker.scheduler.advance(1_000);
         assertThat(answers).containsExactly(ErrorCode.NONE);
     }
@@ -111,10 +111,10 @@ class ControllerRequestsTest {
      * session.
      */
     private static final class LaggingStore implements MetadataStore {
-        private final MemoryStore server;
+        private final SimStore server;
         private Optional<StoredNode> epoch = Optional.empty();
 
-        LaggingStore(MemoryStore server) {
+        LaggingStore(SimStore server) {
             this.server = server;
         }
 

@@ -6,15 +6,16 @@ import io.moldau.broker.partition.TopicFacts;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.PartitionStateNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,11 @@ class TopicFactReadsTest {
 
     @Test
     void aReplicaThatAMoveRemovesIsNeededWhileItIsInSync() {
-        ManualScheduler scheduler = new ManualScheduler();
-        ManualLoop loop = scheduler.loop("store");
-        MemoryTree tree = new MemoryTree(scheduler.clock());
-        MemoryStore store = tree.connect(loop);
+        Timeline scheduler = new Timeline();
+        SimLoop loop = scheduler.loop("store");
+        SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
+        MemoryTree tree = zooKeeper.tree();
+        SimStore store = zooKeeper.connect(loop);
         Assignment move = new Assignment(List.of(3, 1, 2), List.of(3), List.of(1, 2));
         LeaderAndIsr state = new LeaderAndIsr(1, 1, List.of(1), LeaderRecoveryState.RECOVERED, 0, 1);
         List<StoreOp> nodes = new ArrayList<>();

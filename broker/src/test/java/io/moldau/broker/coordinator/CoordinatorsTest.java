@@ -519,7 +519,8 @@ class CoordinatorsTest {
         lead(1);
 
         assertThat(registry().state.texts.get("long")).hasSize(100_000);
-        assertThat(ByteBuffer.wrap(broker.disk.bytes(checkpointFiles().get(0))).getInt()).isEqualTo(CheckpointFile.MAGIC);
+        assertThat(ByteBuffer.wrap(broker.disk.bytes(checkpointFiles().get(0))).getInt())
+                .isEqualTo(CheckpointFile.MAGIC);
     }
 
     private List<ErrorCode> registerInTransaction(long producerId, String name, String text) {

@@ -2,17 +2,17 @@ package io.moldau.broker.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JobsTest {
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final Jobs jobs = new Jobs(1, scheduler.loop("controller"), scheduler.clock());
-    private final ManualLoop owner = scheduler.loop("owner");
+    private final SimLoop owner = scheduler.loop("owner");
     private int stops;
 
     private Job start(JobKind kind) {

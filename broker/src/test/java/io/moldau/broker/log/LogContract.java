@@ -451,7 +451,7 @@ abstract class LogContract {
         Log log = fixture.log();
         fixture.append(log, Batches.of(1, 1));
         fixture.scheduler.advance(1500);
-        fixture.scheduler.clock().jumpWall(-3_600_000);
+        fixture.scheduler.clock().jump(-3_600_000);
         fixture.scheduler.advance(5000);
         assertThat(log.recoveryPoint()).isEqualTo(1);
     }

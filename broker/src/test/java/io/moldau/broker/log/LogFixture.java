@@ -14,9 +14,9 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,9 +33,9 @@ final class LogFixture {
     static final TopicPartition PARTITION = new TopicPartition("topic", 0);
     static final Uuid TOPIC_ID = new Uuid(1, 2);
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualLoop storeLoop = scheduler.loop("store");
-    final ManualLoop loop = scheduler.loop("partition");
+    final Timeline scheduler = new Timeline();
+    final SimLoop storeLoop = scheduler.loop("store");
+    final SimLoop loop = scheduler.loop("partition");
     final Jobs jobs = new Jobs(1, storeLoop, scheduler.clock());
     final List<LogDirFailure> failures = new ArrayList<>();
     final Map<String, String> brokerKeys = new HashMap<>();
@@ -188,7 +188,7 @@ final class LogFixture {
         return onLoop(loop, action);
     }
 
-    private static <T> T onLoop(ManualLoop where, Callable<T> action) {
+    private static <T> T onLoop(SimLoop where, Callable<T> action) {
         var result = new ArrayList<T>();
         where.call(() -> {
             try {

@@ -20,9 +20,8 @@ class TimestampSearchTest {
 
     private static final int MANY = 1 << 30;
 
-    private final LogFixture fixture = new LogFixture(new SimDisk("disk"))
-            .with("max.message.bytes", MANY)
-            .with("segment.bytes", MANY);
+    private final LogFixture fixture =
+            new LogFixture(new SimDisk("disk")).with("max.message.bytes", MANY).with("segment.bytes", MANY);
 
     @BeforeEach
     void open() {

@@ -12,9 +12,9 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataBroker;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataEndpoint;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,8 +26,8 @@ class MetadataCacheTest {
     private static final Uuid ID = new Uuid(1, 1);
     private static final int THIS_BROKER = 1;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("home");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("home");
     private final MetadataCache cache = new MetadataCache(loop);
 
     private ErrorCode apply(int epoch, long brokerEpoch, List<Integer> live, UpdateMetadataTopicState... topics) {

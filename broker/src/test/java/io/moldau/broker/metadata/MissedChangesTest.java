@@ -8,8 +8,6 @@ import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.DeletedTopicsNode;
-import io.moldau.controller.store.MemoryStore;
-import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
@@ -17,9 +15,11 @@ import io.moldau.controller.store.TopicNode;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,9 +35,9 @@ class MissedChangesTest {
     private static final String TRANSACTIONS = "__transaction_state";
     private static final int DELETED = -2;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("controller");
-    private final MemoryStore store = new MemoryTree(scheduler.clock()).connect(loop);
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("controller");
+    private final SimStore store = new SimZooKeeper(scheduler).connect(loop);
     private final MetadataCache metadata = new MetadataCache(loop);
 
     private int controller = 1;

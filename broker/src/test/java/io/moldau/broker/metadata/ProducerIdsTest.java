@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlock;
 import io.moldau.controller.store.StoreError;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class ProducerIdsTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("home");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("home");
     private final Queue<Consumer<Outcome<ProducerIdBlock>>> allocations = new ArrayDeque<>();
     private final ProducerIds ids = new ProducerIds(loop, allocations::add);
     private final List<OptionalLong> taken = new ArrayList<>();

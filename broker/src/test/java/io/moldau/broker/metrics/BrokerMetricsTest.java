@@ -31,12 +31,12 @@ import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.publish.NetworkChannel;
 import io.moldau.controller.store.raft.QuorumView;
 import io.moldau.protocol.message.UpdateMetadataRequest;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +55,13 @@ class BrokerMetricsTest {
     private Optional<ClusterImage> cluster = Optional.empty();
     private final Map<Integer, HostPort> addresses = new HashMap<>(Map.of(OTHER, new HostPort("host", 9092)));
     private final FetcherMetrics fetching = new FetcherMetrics();
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final FetcherPorts fetcherPorts = new FetcherPorts(
             BROKER,
             () -> 1,
             CONFIG.replication(),
             addresses::get,
-            new ManualTransport(scheduler),
+            new SimTransport(scheduler),
             ClientSecurity.PLAINTEXT,
             scheduler.clock(),
             new SplittableRandom(1),
@@ -88,7 +88,7 @@ class BrokerMetricsTest {
 
     private final NetworkChannel channel = new NetworkChannel(
             new Dialer(
-                    new ManualTransport(scheduler),
+                    new SimTransport(scheduler),
                     scheduler.clock(),
                     fixture.controllerLoop,
                     new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),

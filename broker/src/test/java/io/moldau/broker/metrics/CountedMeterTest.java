@@ -3,12 +3,13 @@ package io.moldau.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.moldau.protocol.runtime.ManualClock;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.Timeline;
 import org.junit.jupiter.api.Test;
 
 class CountedMeterTest {
 
-    private final ManualClock clock = new ManualClock();
+    private final SimClock clock = new Timeline().clock();
     private long count;
     private final CountedMeter meter = new CountedMeter(() -> count, clock, clock.nanos());
 

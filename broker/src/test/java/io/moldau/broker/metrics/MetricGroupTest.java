@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.Histogram;
 import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.protocol.metrics.Distribution;
-import io.moldau.protocol.runtime.ManualClock;
+import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MetricGroupTest {
 
-    private final MetricTable table = new MetricTable(new ManualClock(), () -> BrokerSnapshot.EMPTY);
+    private final MetricTable table = new MetricTable(new Timeline().clock(), () -> BrokerSnapshot.EMPTY);
     private final MetricGroup group = table.group("kafka.log", "LogManager");
 
     @Test

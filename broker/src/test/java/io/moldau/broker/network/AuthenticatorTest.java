@@ -24,15 +24,12 @@ import io.moldau.protocol.message.SaslAuthenticateRequest;
 import io.moldau.protocol.message.SaslAuthenticateResponse;
 import io.moldau.protocol.message.SaslHandshakeRequest;
 import io.moldau.protocol.message.SaslHandshakeResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Frames;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.BrokerClient;
 import io.moldau.protocol.transport.client.Call;
@@ -41,6 +38,9 @@ import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.protocol.transport.client.RpcOptions;
 import io.moldau.protocol.wire.WireReader;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -72,9 +72,9 @@ class AuthenticatorTest {
     private static final int ROOM = 32;
     private static final MetadataRequest METADATA = MetadataRequest.builder().build();
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("network");
-    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("network");
+    private final SimTransport transport = new SimTransport(scheduler);
     private final Map<String, Identity> users = new HashMap<>(Map.of(
             "alice",
             Identity.of(Principal.user("alice")),

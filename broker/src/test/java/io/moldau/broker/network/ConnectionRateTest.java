@@ -7,8 +7,8 @@ import io.moldau.config.QuotaEntity;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ListGroupsResponse;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.LeakGuard;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +24,7 @@ class ConnectionRateTest {
 
     private static TestBroker broker(Map<String, String> settings) {
         return new TestBroker(
-                request -> request.respond(ListGroupsResponse.builder().build()),
-                settings,
-                new ManualScheduler().clock());
+                request -> request.respond(ListGroupsResponse.builder().build()), settings, new Timeline().clock());
     }
 
     @Test
@@ -66,8 +64,7 @@ class ConnectionRateTest {
             handled.incrementAndGet();
             request.respondNothing();
         };
-        try (TestBroker broker =
-                new TestBroker(withoutAcks, Map.of("quota.window.num", "2"), new ManualScheduler().clock())) {
+        try (TestBroker broker = new TestBroker(withoutAcks, Map.of("quota.window.num", "2"), new Timeline().clock())) {
             broker.server()
                     .quotas()
                     .onConfig(ConfigEntity.user("ANONYMOUS"), Optional.of(Map.of("producer_byte_rate", "1000")));

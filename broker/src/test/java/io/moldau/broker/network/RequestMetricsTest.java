@@ -8,7 +8,7 @@ import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.HeartbeatRequest;
 import io.moldau.protocol.message.HeartbeatResponse;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestMetricsTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final List<Request> received = new ArrayList<>();
     private final ServedHandlers broker = new ServedHandlers(scheduler, new ApiHandler<HeartbeatRequest>() {
         @Override

@@ -27,10 +27,10 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -60,8 +60,8 @@ public final class PartitionFixture {
     /** The bound on followers' lag. */
     public static final int MAX_LAG_MS = 10_000;
 
-    public final ManualScheduler scheduler;
-    public final ManualLoop controllerLoop;
+    public final Timeline scheduler;
+    public final SimLoop controllerLoop;
     public final SimDisk disk = new SimDisk("disk");
 
     /** The log directories of the next start. */
@@ -87,7 +87,7 @@ public final class PartitionFixture {
     private final Replication replication;
     final Map<String, String> topicKeys = new HashMap<>();
     final Set<TopicPartition> redirect = new HashSet<>();
-    private final List<ManualLoop> loops = new ArrayList<>();
+    private final List<SimLoop> loops = new ArrayList<>();
     final Alarms alarms = new Alarms();
 
     /** What the metadata store says of every topic; null for what the last request implies. */
@@ -104,7 +104,7 @@ public final class PartitionFixture {
 
     /** Broker 1, whose followers copy nothing by themselves. */
     public PartitionFixture(int shards) {
-        this(new ManualScheduler(), BROKER, shards, null);
+        this(new Timeline(), BROKER, shards, null);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class PartitionFixture {
      * @param copying where the followers of a loop copy from; null for nowhere
      */
     public PartitionFixture(
-            ManualScheduler scheduler, int brokerId, int shards, @Nullable Function<Loop, ReplicaFetchers> copying) {
+            Timeline scheduler, int brokerId, int shards, @Nullable Function<Loop, ReplicaFetchers> copying) {
         this.scheduler = scheduler;
         this.brokerId = brokerId;
         this.controllerLoop = scheduler.loop("home-" + brokerId);
@@ -373,8 +373,8 @@ public final class PartitionFixture {
     }
 
     /** The loop that owns a partition. */
-    public ManualLoop loopOf(TopicPartition id) {
-        return (ManualLoop) partitions.shardOf(id).loop();
+    public SimLoop loopOf(TopicPartition id) {
+        return (SimLoop) partitions.shardOf(id).loop();
     }
 
     /** Does something on the loop of a partition. */
@@ -384,7 +384,7 @@ public final class PartitionFixture {
     }
 
     /** Does something on a loop. */
-    public static <T> T on(ManualLoop loop, Callable<T> action) {
+    public static <T> T on(SimLoop loop, Callable<T> action) {
         List<T> result = new ArrayList<>(1);
         loop.call(() -> {
             try {

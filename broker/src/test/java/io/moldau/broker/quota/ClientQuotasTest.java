@@ -7,8 +7,8 @@ import io.moldau.config.NetworkConfig;
 import io.moldau.config.QuotaEntity;
 import io.moldau.config.QuotaType;
 import io.moldau.controller.cluster.ConfigEntity;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.Admission;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -26,7 +26,7 @@ class ClientQuotasTest {
 
     private static final QuotaEntity ALICE = QuotaEntity.client("al ice", "app");
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final NetworkConfig network = BrokerConfig.of(Map.of(
                     "listeners",
                     "A://localhost:1,B://localhost:2,BROKERS://localhost:3",

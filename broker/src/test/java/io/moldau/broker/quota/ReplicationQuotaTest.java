@@ -3,14 +3,14 @@ package io.moldau.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.config.ThrottleConfig;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReplicationQuotaTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final ReplicationQuota quota = new ReplicationQuota(
             scheduler.clock(), new ThrottleConfig(11, 1_000, ThrottleConfig.UNLIMITED, ThrottleConfig.UNLIMITED));
 

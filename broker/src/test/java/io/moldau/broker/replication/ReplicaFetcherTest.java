@@ -28,12 +28,12 @@ import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatch;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.ClientSecurity;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.FakeBroker.Received;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,8 +52,8 @@ class ReplicaFetcherTest {
     private static final List<Integer> BOTH = List.of(FOLLOWER, LEADER);
     private static final int SESSION = 77;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
     private final FakeBroker leader = new FakeBroker(transport);
     private final ReplicationQuota quota =
             new ReplicationQuota(scheduler.clock(), BrokerConfig.of(Map.of()).throttle());

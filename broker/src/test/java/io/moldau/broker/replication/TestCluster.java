@@ -16,9 +16,9 @@ import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.ClientSecurity;
-import io.moldau.protocol.transport.ManualTransport;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,8 +45,8 @@ final class TestCluster {
     private static final int SESSIONS = 100;
     private static final long HEAP_BYTES = 64 << 20;
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualTransport transport = new ManualTransport(scheduler);
+    final Timeline scheduler = new Timeline();
+    final SimTransport transport = new SimTransport(scheduler);
     private final Map<Integer, PartitionFixture> brokers = new TreeMap<>();
 
     /** The brokers that refused a follower's connection, one entry for each attempt. */

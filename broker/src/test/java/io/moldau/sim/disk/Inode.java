@@ -57,7 +57,8 @@ final class Inode implements Node {
     @Override
     public void loseAllButAppends() {
         if (!unforced.stream()
-                .allMatch(change -> change instanceof Change.Write write && !write.mapped() && write.at() >= durable.size())) {
+                .allMatch(change ->
+                        change instanceof Change.Write write && !write.mapped() && write.at() >= durable.size())) {
             unforced.clear();
         }
     }

@@ -1,7 +1,5 @@
 package io.moldau.sim.disk;
 
-import io.moldau.protocol.runtime.ManualClock;
-import java.util.function.LongSupplier;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
@@ -12,6 +10,7 @@ import io.moldau.broker.log.disk.WritableTable;
 import io.moldau.broker.log.disk.WritesLostException;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.sim.runtime.ProcessDeath;
+import io.moldau.sim.runtime.Timeline;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,7 @@ public final class SimDisk implements Disk {
 
     /** A disk on which time stands still, at one millisecond after 1970 until {@link #setTimeMs}. */
     public SimDisk(String name) {
-        this(name, new ManualClock());
+        this(name, new Timeline().clock());
         setTimeMs(1);
     }
 

@@ -12,13 +12,13 @@ import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +29,9 @@ class FetcherTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("consumer");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("consumer");
     private final FakeBroker broker = new FakeBroker(transport);
     private final List<PartitionEvent> events = new ArrayList<>();
     private long highWatermark;

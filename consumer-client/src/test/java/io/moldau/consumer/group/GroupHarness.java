@@ -10,12 +10,12 @@ import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 /** A {@link ConsumerGroup} with two brokers in virtual time; keeps its events as text. */
 final class GroupHarness {
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualTransport transport = new ManualTransport(scheduler);
+    final Timeline scheduler = new Timeline();
+    final SimTransport transport = new SimTransport(scheduler);
     final Map<Integer, FakeBroker> brokers = new TreeMap<>();
     final Map<String, Integer> topics = new TreeMap<>(Map.of("t", 2));
     final FakeCoordinator coordinator;
     final List<String> events = new ArrayList<>();
     final List<String> commits = new ArrayList<>();
-    final ManualLoop loop = scheduler.loop("consumer");
+    final SimLoop loop = scheduler.loop("consumer");
     final ConsumerGroup group;
     Set<TopicPartition> assigned = Set.of();
     private int lastRound;

@@ -146,7 +146,7 @@ class CompetingLogsTest extends ControllerScene {
         assertThat(override(id, 0, List.of(), -1, -1)).isEqualTo(Result.of(1));
         one.store.expire();
         scheduler.runReady();
-        one.store.establish();
+        one.store.reconnect();
         scheduler.advance(600_000);
         assertThat(two.isController()).isTrue();
         assertThat(state()).contains("\"leader\":-1", "\"leader_epoch\":1,", "\"isr\":[]");

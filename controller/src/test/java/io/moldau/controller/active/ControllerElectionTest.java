@@ -292,7 +292,7 @@ class ControllerElectionTest extends ControllerScene {
         int pending = scheduler.pending();
         scheduler.advance(60_000);
         assertThat(scheduler.pending()).isLessThanOrEqualTo(pending);
-        one.store.resume();
+        one.store.reconnect();
         scheduler.advance(1_000);
         assertThat(one.isController()).isTrue();
         assertThat(one.create(topic("u", 1, 1)).orElseThrow().get(0).error()).isEqualTo(ErrorCode.NONE);
@@ -306,7 +306,7 @@ class ControllerElectionTest extends ControllerScene {
         for (int i = 0; i < 5; i++) {
             two.store.suspend();
             scheduler.runReady();
-            two.store.resume();
+            two.store.reconnect();
             scheduler.runReady();
         }
         assertThat(tree.watches(StorePaths.CONTROLLER)).isEqualTo(watches);
@@ -323,7 +323,7 @@ class ControllerElectionTest extends ControllerScene {
         two.loop.call(two.controller::join);
         suspendAfter(two, steps);
         scheduler.runReady();
-        two.store.resume();
+        two.store.reconnect();
         two.loop.call(() -> two.controller.onSession(new SessionEvent.Resumed(two.store.sessionId())));
         scheduler.runReady();
         one.store.expire();

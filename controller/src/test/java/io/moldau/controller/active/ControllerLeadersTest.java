@@ -39,7 +39,7 @@ class ControllerLeadersTest extends ControllerScene {
                         "1 UpdateMetadata controller=1/1 live=[1] t-0 leader=1/1 t-1 leader=1/1");
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":1", "\"leader_epoch\":1");
 
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(one.brokers.drain())
                 .containsExactly(
@@ -129,7 +129,7 @@ class ControllerLeadersTest extends ControllerScene {
         two.store.expire();
         scheduler.runReady();
         one.brokers.drain();
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(one.brokers.drain()).contains("2 UpdateMetadata controller=1/1 live=[1, 2]");
     }
@@ -190,7 +190,7 @@ class ControllerLeadersTest extends ControllerScene {
                 .id();
         two.store.expire();
         scheduler.runReady();
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         TopicPartition partition = new TopicPartition("t", 0);
         assertThat(elect(one, partition).error()).isEqualTo(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
@@ -255,13 +255,13 @@ class ControllerLeadersTest extends ControllerScene {
         first.store.expire();
         scheduler.runReady();
         assertThat(second.isController()).isTrue();
-        first.store.establish();
+        first.store.reconnect();
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":-1");
         third.store.expire();
         scheduler.runReady();
         second.brokers.unsilence(3);
-        third.store.establish();
+        third.store.reconnect();
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":2", "\"isr\":[2]");
         assertThat(tree.text("/brokers/topics/t/partitions/1/state")).contains("\"leader\":2", "\"isr\":[2]");
@@ -294,7 +294,7 @@ class ControllerLeadersTest extends ControllerScene {
         crashed.loop.call(crashed.registrar::clearLostWrites);
         scheduler.runReady();
         assertThat(tree.text("/brokers/ids/2")).contains("\"moldau_lost_writes\":true");
-        crashed.store.resume();
+        crashed.store.reconnect();
         scheduler.advance(2_000);
         assertThat(tree.text("/brokers/ids/2")).doesNotContain("lost");
     }
@@ -334,7 +334,7 @@ class ControllerLeadersTest extends ControllerScene {
         one.brokers.mendLogDirs();
         two.store.expire();
         scheduler.runReady();
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":2");
     }
@@ -353,7 +353,7 @@ class ControllerLeadersTest extends ControllerScene {
         crashed.brokers.silence(2);
         crashed.start();
         assertThat(crashed.isController()).isTrue();
-        one.store.establish();
+        one.store.reconnect();
         scheduler.runReady();
         assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader\":-1", "\"isr\":[]");
         crashed.loop.call(crashed.registrar::clearLostWrites);

@@ -97,7 +97,7 @@ class ControllerReplicasTest extends ControllerScene {
         long before = tree.czxid("/brokers/ids/2");
         two.store.expire();
         scheduler.runReady();
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(proposeTwo(one, id, before)).isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
         assertThat(proposeTwo(one, id, tree.czxid("/brokers/ids/2"))).isEqualTo(ErrorCode.NONE);
@@ -299,7 +299,7 @@ class ControllerReplicasTest extends ControllerScene {
         one.loop.call(() -> one.store.commit(List.of(isrNotification()), outcome -> {}));
         one.store.suspend();
         scheduler.runReady();
-        one.store.resume();
+        one.store.reconnect();
         scheduler.advance(1_000);
         assertThat(tree.paths()).noneMatch(path -> path.startsWith(StorePaths.ISR_CHANGES + "/"));
         assertThat(one.isController()).isTrue();

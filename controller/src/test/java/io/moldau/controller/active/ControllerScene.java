@@ -13,15 +13,16 @@ import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicReference;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.BrokerNode;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.runtime.Alarms;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,13 +34,14 @@ import java.util.stream.Stream;
 /** Controllers of several brokers over one tree in memory, in virtual time. */
 abstract class ControllerScene {
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final MemoryTree tree = new MemoryTree(scheduler.clock());
+    final Timeline scheduler = new Timeline();
+    final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
+    final MemoryTree tree = zooKeeper.tree();
 
     /** One broker with its controller and its registration. */
     final class Node {
-        final ManualLoop loop;
-        final MemoryStore store;
+        final SimLoop loop;
+        final SimStore store;
         final FakeBrokers brokers;
         final Alarms alarms = new Alarms();
         final Controller controller;
@@ -52,7 +54,7 @@ abstract class ControllerScene {
 
         Node(int id, boolean lostWrites) {
             this.loop = scheduler.loop("controller-" + id);
-            this.store = tree.connect(loop);
+            this.store = zooKeeper.connect(loop);
             this.brokers = new FakeBrokers(loop);
             this.controller = new Controller(new ControllerContext(
                     store,

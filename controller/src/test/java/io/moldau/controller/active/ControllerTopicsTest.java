@@ -301,7 +301,7 @@ class ControllerTopicsTest extends ControllerScene {
         one.brokers.mendLogDirs();
         two.store.expire();
         scheduler.runReady();
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(tree.paths()).doesNotContain("/brokers/topics/t");
     }
@@ -316,7 +316,7 @@ class ControllerTopicsTest extends ControllerScene {
         one.delete("t");
         scheduler.advance(10_000);
         assertThat(tree.paths()).contains("/brokers/topics/t");
-        two.store.establish();
+        two.store.reconnect();
         scheduler.runReady();
         assertThat(tree.paths()).doesNotContain("/brokers/topics/t");
     }

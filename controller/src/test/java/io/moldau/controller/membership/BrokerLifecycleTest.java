@@ -12,13 +12,13 @@ import io.moldau.controller.publish.BrokerChannel;
 import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.BrokerNode;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Alarms;
+import io.moldau.sim.store.SimStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +33,7 @@ class BrokerLifecycleTest extends StoreFixture {
     private static final long PATIENCE_MS = 7_000;
 
     private final List<Outcome<BrokerRegistration>> registrations = new ArrayList<>();
-    private final MemoryStore session = tree.connect(loop);
+    private final SimStore session = zooKeeper.connect(loop);
 
     private static BrokerNode node(String host) {
         return new BrokerNode(List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, host, 9092)), null, -1, 0);
@@ -79,7 +79,7 @@ class BrokerLifecycleTest extends StoreFixture {
         session.expire();
         scheduler.runReady();
         registerAnother();
-        session.establish();
+        session.reconnect();
         scheduler.advance(10 * PATIENCE_MS);
         assertThat(registrations).hasSize(1);
 

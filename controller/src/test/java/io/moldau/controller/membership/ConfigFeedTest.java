@@ -86,7 +86,7 @@ class ConfigFeedTest extends StoreFixture {
             after(step, store::suspend);
             scheduler.runReady();
             assertThat(changed).hasSize(1);
-            store.resume();
+            store.reconnect();
             loop.call(feed::resume);
             scheduler.runReady();
             assertThat(seen).as("step %d", step).containsEntry(topic, Optional.of(config));
@@ -110,7 +110,7 @@ class ConfigFeedTest extends StoreFixture {
         scheduler.runReady();
         assertThat(ended[0]).isTrue();
 
-        store.resume();
+        store.reconnect();
         loop.call(feed::resume);
         scheduler.runReady();
         assertThat(seen).containsEntry(topic, Optional.of(Map.of("retention.ms", "-1")));
@@ -126,7 +126,7 @@ class ConfigFeedTest extends StoreFixture {
         write(other, StoreOp.create("/config/topics/t", ConfigNode.encode(Map.of("retention.ms", "-1"))));
         store.suspend();
         loop.call(() -> feed.refresh(topic, () -> {}));
-        store.resume();
+        store.reconnect();
         loop.call(feed::resume);
         assertThat(seen).doesNotContainKey(topic);
         scheduler.runReady();
@@ -171,7 +171,7 @@ class ConfigFeedTest extends StoreFixture {
         start(feed);
         store.expire();
         write(other, new StoreOp.Delete("/config/topics/t", StoreOp.ANY_VERSION));
-        store.establish();
+        store.reconnect();
         scheduler.runReady();
         start(feed);
         assertThat(seen).containsEntry(topic, Optional.empty());
@@ -212,7 +212,7 @@ class ConfigFeedTest extends StoreFixture {
             notify.run();
         });
         scheduler.runReady();
-        store.resume();
+        store.reconnect();
         loop.call(feed::resume);
         scheduler.runReady();
         change(user, Map.of("a", "1"));

@@ -6,12 +6,12 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.store.BrokerNode;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.runtime.Alarms;
+import io.moldau.sim.store.SimStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class DuplicateBrokerTest extends StoreFixture {
         final List<Outcome<BrokerRegistration>> answers = new ArrayList<>();
         final BrokerRegistrar registrar;
 
-        Claimant(MemoryStore session, String... holds) {
+        Claimant(SimStore session, String... holds) {
             registrar = new BrokerRegistrar(session, loop, 1, node().withHolds(List.of(holds)), 7_000, alarms);
             register();
         }

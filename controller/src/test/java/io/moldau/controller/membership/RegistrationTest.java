@@ -6,12 +6,12 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.store.BrokerNode;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.runtime.Alarms;
+import io.moldau.sim.store.SimStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -53,13 +53,13 @@ class RegistrationTest extends StoreFixture {
         assertThat(List.of(first.value(), second.value())).containsExactly(1_001, 1_002);
     }
 
-    private BrokerRegistrar registrar(MemoryStore session, String host) {
+    private BrokerRegistrar registrar(SimStore session, String host) {
         BrokerNode node =
                 new BrokerNode(List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, host, 9092)), null, -1, 0);
         return new BrokerRegistrar(session, loop, 1, node, 7_000, new Alarms());
     }
 
-    private Outcome<BrokerRegistration> register(MemoryStore session, String host) {
+    private Outcome<BrokerRegistration> register(SimStore session, String host) {
         return ask(done -> registrar(session, host).register(done));
     }
 
@@ -106,7 +106,7 @@ class RegistrationTest extends StoreFixture {
         store.suspend();
         loop.call(() -> new LogDirNotifier(store, loop, 7).onFailure());
         scheduler.advance(10_000);
-        store.resume();
+        store.reconnect();
         scheduler.advance(1_000);
         assertThat(tree.text("/log_dir_event_notification/log_dir_event_0000000000"))
                 .isEqualTo("{\"version\":1,\"broker\":7,\"event\":1}");

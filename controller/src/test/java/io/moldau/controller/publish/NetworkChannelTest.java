@@ -11,13 +11,13 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,9 +29,9 @@ class NetworkChannelTest {
     private static final String LISTENER = "PLAINTEXT";
     private static final int TIMEOUT_MS = 1_000;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("controller");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("controller");
     private final FakeBroker broker = new FakeBroker(transport);
     private final NetworkChannel channel = new NetworkChannel(
             new Dialer(

@@ -3,7 +3,6 @@ package io.moldau.controller.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.protocol.runtime.Clock;
-import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,11 +31,6 @@ public final class MemoryTree {
     public MemoryTree(Clock clock) {
         this.clock = clock;
         nodes.put("", new Node(StoreOp.NO_DATA, 0, 0, 0));
-    }
-
-    /** A store of one broker, without delays; its callbacks run on {@code loop}. */
-    public MemoryStore connect(Loop loop) {
-        return new MemoryStore(this, loop);
     }
 
     /** Every path that exists, in order: for assertions. */

@@ -2,8 +2,10 @@ package io.moldau.controller.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,14 +14,15 @@ import org.junit.jupiter.api.BeforeEach;
 /** Two sessions with a store in memory, on one loop, with the layout created. */
 public abstract class StoreFixture {
 
-    protected final ManualScheduler scheduler = new ManualScheduler();
-    protected final ManualLoop loop = scheduler.loop("store");
-    protected final MemoryTree tree = new MemoryTree(scheduler.clock());
-    protected final MemoryStore store = connected();
-    protected final MemoryStore other = connected();
+    protected final Timeline scheduler = new Timeline();
+    protected final SimLoop loop = scheduler.loop("store");
+    protected final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
+    protected final MemoryTree tree = zooKeeper.tree();
+    protected final SimStore store = connected();
+    protected final SimStore other = connected();
 
-    private MemoryStore connected() {
-        MemoryStore connected = tree.connect(loop);
+    private SimStore connected() {
+        SimStore connected = zooKeeper.connect(loop);
         connected.start(event -> {});
         scheduler.runReady();
         return connected;
@@ -39,7 +42,7 @@ public abstract class StoreFixture {
         return answers.get(0);
     }
 
-    protected void write(MemoryStore session, StoreOp op) {
+    protected void write(SimStore session, StoreOp op) {
         Outcome<List<OpResult>> written = ask(done -> session.commit(List.of(op), done));
         assertThat(written.isDone()).isTrue();
     }

@@ -3,8 +3,8 @@ package io.moldau.controller.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.protocol.runtime.Alarms;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +15,8 @@ class VerifiedStoreTest {
 
     private static final long SESSION = 7;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("store");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("store");
     private final Inner inner = new Inner();
     private final VerifiedStore store = new VerifiedStore(inner, loop, new Alarms());
     private final List<SessionEvent> events = new ArrayList<>();

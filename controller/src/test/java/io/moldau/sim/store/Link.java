@@ -1,5 +1,7 @@
 package io.moldau.sim.store;
 
+import io.moldau.sim.runtime.Timeline;
+
 /**
  * A connection of one client to the ensemble. Either end may notice first that it is broken; messages in flight may
  * then be lost.
@@ -10,9 +12,9 @@ final class Link {
     final Pipe toClient;
     private boolean open = true;
 
-    Link(Schedule schedule, Reachability way) {
-        this.toServer = new Pipe(schedule, way.isCutToServer());
-        this.toClient = new Pipe(schedule, way.isCutToClient());
+    Link(Timeline timeline, Reachability way) {
+        this.toServer = new Pipe(timeline, way.isCutToServer());
+        this.toClient = new Pipe(timeline, way.isCutToClient());
     }
 
     /** Whether neither end has closed the connection. */

@@ -1,10 +1,11 @@
 package io.moldau.sim.store;
 
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayDeque;
 
 /**
  * One direction of a connection. Messages arrive in their order, each after a delay; while the link is cut they wait,
- * as with TCP.
+ * as with TCP. On a steady timeline a message arrives at once.
  */
 final class Pipe {
 
@@ -15,7 +16,7 @@ final class Pipe {
 
     private record Message(String label, Runnable arrival) {}
 
-    private final Schedule schedule;
+    private final Timeline timeline;
     private final ArrayDeque<Message> inFlight = new ArrayDeque<>();
     private boolean blocked;
     private boolean closed;
@@ -26,13 +27,15 @@ final class Pipe {
      */
     private boolean moving;
 
-    Pipe(Schedule schedule, boolean blocked) {
-        this.schedule = schedule;
+    Pipe(Timeline timeline, boolean blocked) {
+        this.timeline = timeline;
         this.blocked = blocked;
     }
 
     void send(String label, Runnable arrival) {
-        if (!closed) {
+        if (!closed && timeline.isSteady() && !blocked && inFlight.isEmpty()) {
+            arrival.run();
+        } else if (!closed) {
             inFlight.add(new Message(label, arrival));
             move(delayMicros());
         }
@@ -46,7 +49,7 @@ final class Pipe {
     /** Accepts no further messages. A random prefix of the messages in flight still arrives. */
     void close() {
         closed = true;
-        int arriving = schedule.chance().nextInt(inFlight.size() + 1);
+        int arriving = timeline.chance().nextInt(inFlight.size() + 1);
         while (inFlight.size() > arriving) {
             inFlight.removeLast();
         }
@@ -62,7 +65,7 @@ final class Pipe {
         Message first = inFlight.peek();
         if (!moving && !blocked && first != null) {
             moving = true;
-            schedule.after(delayMicros, first.label, this::arrive);
+            timeline.afterMicros(delayMicros, first.label, this::arrive);
         }
     }
 
@@ -72,11 +75,11 @@ final class Pipe {
         if (first != null) {
             first.arrival.run();
         }
-        move(1 + schedule.chance().nextInt(GAP_MICROS)); // the next message was in flight for as long
+        move(1 + timeline.chance().nextInt(GAP_MICROS)); // the next message was in flight for as long
     }
 
     private int delayMicros() {
-        boolean isLong = schedule.chance().nextInt(ONE_LONG_DELAY_IN) == 0;
-        return 1 + schedule.chance().nextInt(isLong ? LONG_DELAY_MICROS : DELAY_MICROS);
+        boolean isLong = timeline.chance().nextInt(ONE_LONG_DELAY_IN) == 0;
+        return 1 + timeline.chance().nextInt(isLong ? LONG_DELAY_MICROS : DELAY_MICROS);
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * lost, as Curator does, and its watches end; it continues that session if the ensemble still has it.
  *
  * <p>Lives on its process's loop; {@link #setPaused}, {@link #kill} and the faults of {@link SimZooKeeper} come from
- * outside.
+ * outside. On a steady timeline a test orders the steps itself, with {@link #suspend}, {@link #expire} and {@link
+ * #reconnect}.
  */
 public final class SimStore implements MetadataStore {
 
@@ -33,7 +35,7 @@ public final class SimStore implements MetadataStore {
     private static final int HOLD_LIMIT_MS = 6_000;
 
     private final SimZooKeeper ensemble;
-    private final Schedule schedule;
+    private final Timeline timeline;
     private final String machine;
     private final Loop loop;
     private final int sessionTimeoutMs;
@@ -50,15 +52,17 @@ public final class SimStore implements MetadataStore {
     private int losses;
     private boolean paused;
     private boolean gone;
+    private int commitsToLoseAnswersOf;
+    private @Nullable String denied;
 
     /** How often {@link #receiving} has changed. */
     private int receivingChanges;
 
     private boolean receiving; // whether the ensemble answers pings
 
-    SimStore(SimZooKeeper ensemble, Schedule schedule, String machine, Loop loop, int sessionTimeoutMs) {
+    SimStore(SimZooKeeper ensemble, Timeline timeline, String machine, Loop loop, int sessionTimeoutMs) {
         this.ensemble = ensemble;
-        this.schedule = schedule;
+        this.timeline = timeline;
         this.machine = machine;
         this.loop = loop;
         this.sessionTimeoutMs = sessionTimeoutMs;
@@ -67,7 +71,11 @@ public final class SimStore implements MetadataStore {
     @Override
     public void start(Consumer<SessionEvent> sessionListener) {
         listener = sessionListener;
-        loop.execute(this::connect);
+        if (timeline.isSteady()) {
+            connect();
+        } else {
+            loop.execute(this::connect);
+        }
     }
 
     @Override
@@ -89,8 +97,16 @@ public final class SimStore implements MetadataStore {
     public void commit(List<StoreOp> ops, Consumer<Outcome<List<OpResult>>> done) {
         List<StoreOp> sent = List.copyOf(ops);
         request("commit of " + sent.size() + " at " + sent.get(0).path(), done, session -> {
+            String path = denied;
+            if (path != null && sent.stream().anyMatch(op -> op.path().startsWith(path))) {
+                return Outcome.refused(StoreError.DENIED, path);
+            }
             Outcome<List<OpResult>> outcome = ensemble.tree().commit(sent, session.id());
             ensemble.onCommitted(session);
+            if (commitsToLoseAnswersOf > 0) {
+                commitsToLoseAnswersOf--;
+                return Outcome.refused(StoreError.CONNECTION_LOSS, "commit");
+            }
             return outcome;
         });
     }
@@ -129,6 +145,37 @@ public final class SimStore implements MetadataStore {
         paused = stopped;
         updateReachability();
         ensemble.updateReachability();
+    }
+
+    /** The connection breaks, until {@link #reconnect}; the session stays alive. */
+    public void suspend() {
+        hangUp();
+        loseUnanswered();
+        loop.execute(() -> listener.accept(new SessionEvent.Suspended()));
+    }
+
+    /** The session ends, and with it its watches and ephemeral nodes. The next one begins with {@link #reconnect}. */
+    public void expire() {
+        hangUp();
+        loseUnanswered();
+        mayContinue = false;
+        ensemble.end(ensemble.session(sessionId));
+        loop.execute(this::lose);
+    }
+
+    /** Connects again, unless the client has a connection: it resumes its session, or begins a new one. */
+    public void reconnect() {
+        connect();
+    }
+
+    /** The next {@code count} commits take effect, or fail, and their answers are lost. */
+    public void loseAnswersOfCommits(int count) {
+        commitsToLoseAnswersOf = count;
+    }
+
+    /** From now on the ensemble refuses every transaction of this client that writes a node below {@code path}. */
+    public void deny(String path) {
+        denied = path;
     }
 
     String machine() {
@@ -176,7 +223,7 @@ public final class SimStore implements MetadataStore {
         if (gone || link != null) {
             return;
         }
-        Link dialled = new Link(schedule, ensemble.way(machine));
+        Link dialled = new Link(timeline, ensemble.way(machine));
         link = dialled;
         long wanted = mayContinue ? sessionId : 0;
         dialled.toServer.send("zk hello of " + this, () -> ensemble.onConnect(this, dialled, wanted));
@@ -210,13 +257,11 @@ public final class SimStore implements MetadataStore {
     void onBroken() {
         boolean wasConnected = connected;
         hangUp();
-        boolean suspendedFirst = schedule.chance().nextBoolean();
+        boolean suspendedFirst = timeline.chance().nextBoolean();
         if (wasConnected && suspendedFirst) {
             listener.accept(new SessionEvent.Suspended());
         }
-        List<Call<?>> lost = new ArrayList<>(unanswered);
-        unanswered.clear();
-        lost.forEach(call -> loop.execute(call::lose));
+        loseUnanswered();
         if (wasConnected && !suspendedFirst) {
             loop.execute(() -> listener.accept(new SessionEvent.Suspended()));
         }
@@ -224,7 +269,13 @@ public final class SimStore implements MetadataStore {
             int silence = receivingChanges;
             loop.schedule(sessionTimeoutMs, () -> giveUp(silence));
         }
-        loop.schedule(schedule.chance().nextInt(RECONNECT_MS), this::connect);
+        loop.schedule(timeline.chance().nextInt(RECONNECT_MS), this::connect);
+    }
+
+    private void loseUnanswered() {
+        List<Call<?>> lost = new ArrayList<>(unanswered);
+        unanswered.clear();
+        lost.forEach(call -> loop.execute(call::lose));
     }
 
     private void giveUp(int silence) {
@@ -269,8 +320,8 @@ public final class SimStore implements MetadataStore {
         Link silent = link;
         if (!receiving && silent != null) {
             int silence = receivingChanges;
-            long limitMs = sessionTimeoutMs * 2L / 3 - schedule.chance().nextInt(sessionTimeoutMs / 3);
-            schedule.after(limitMs * 1_000, "zk silent to " + this, () -> {
+            long limitMs = sessionTimeoutMs * 2L / 3 - timeline.chance().nextInt(sessionTimeoutMs / 3);
+            timeline.afterMicros(limitMs * 1_000, "zk silent to " + this, () -> {
                 if (receivingChanges == silence) {
                     onLoop(silent, this::onBroken);
                 }
@@ -283,8 +334,10 @@ public final class SimStore implements MetadataStore {
         Call<T> call = new Call<>(what, done, request);
         if (connected) {
             call.send();
-        } else if (schedule.chance().nextBoolean()) {
-            loop.schedule(schedule.chance().nextInt(HOLD_STEP_MS), call::lose);
+        } else if (timeline.isSteady()) {
+            loop.execute(link == null ? call::lose : () -> call.sendOrHold(0));
+        } else if (timeline.chance().nextBoolean()) {
+            loop.schedule(timeline.chance().nextInt(HOLD_STEP_MS), call::lose);
         } else {
             loop.schedule(HOLD_STEP_MS, () -> call.sendOrHold(HOLD_LIMIT_MS - HOLD_STEP_MS));
         }

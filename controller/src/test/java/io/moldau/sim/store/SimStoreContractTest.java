@@ -3,9 +3,11 @@ package io.moldau.sim.store;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.MetadataStoreContract;
 import io.moldau.controller.store.SessionEvent;
-import io.moldau.protocol.runtime.ManualLoop;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,17 +19,17 @@ class SimStoreContractTest extends MetadataStoreContract {
 
     private static final int SESSION_TIMEOUT_MS = 6_000;
 
-    private final ManualSchedule schedule;
-    private final ManualLoop loop;
+    private final Timeline timeline;
+    private final SimLoop loop;
     private final SimZooKeeper zooKeeper;
     private final List<SessionEvent> events = new ArrayList<>();
     private final SimStore store;
     private final SimStore other;
 
     SimStoreContractTest(long seed) {
-        schedule = new ManualSchedule(seed);
-        loop = schedule.scheduler.loop("store");
-        zooKeeper = new SimZooKeeper(schedule, schedule.scheduler.clock());
+        timeline = new Timeline(new SplittableRandom(seed));
+        loop = timeline.loop("store");
+        zooKeeper = new SimZooKeeper(timeline);
         store = started("one", events);
         other = started("other", new ArrayList<>());
     }
@@ -56,7 +58,7 @@ class SimStoreContractTest extends MetadataStoreContract {
 
     @Override
     protected void await(BooleanSupplier condition) {
-        schedule.scheduler.advanceUntil(condition, 10_000);
+        timeline.advanceUntil(condition, 10_000);
     }
 
     @Override

@@ -7,8 +7,12 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.SimProcess;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -21,17 +25,17 @@ class SimStoreTest {
 
     private static final int TIMEOUT_MS = 6_000;
 
-    private final ManualSchedule schedule;
+    private final Timeline timeline;
     private final SimZooKeeper zooKeeper;
     private final Client one;
     private final Client two;
 
     SimStoreTest(long seed) {
-        schedule = new ManualSchedule(seed);
-        zooKeeper = new SimZooKeeper(schedule, schedule.scheduler.clock());
+        timeline = new Timeline(new SplittableRandom(seed));
+        zooKeeper = new SimZooKeeper(timeline);
         one = new Client("one");
         two = new Client("two");
-        schedule.scheduler.advanceUntil(() -> one.events.size() + two.events.size() == 2, 1_000);
+        timeline.advanceUntil(() -> one.events.size() + two.events.size() == 2, 1_000);
     }
 
     @Test
@@ -165,7 +169,7 @@ class SimStoreTest {
     @Test
     void aRequestWithoutAConnectionMayTakeEffectMuchLater() {
         zooKeeper.breakConnection("one");
-        schedule.scheduler.runReady();
+        timeline.advanceUntil(() -> one.events.size() > 1, 1_000);
         for (int i = 0; i < 32; i++) {
             one.commit(StoreOp.createEphemeral("/n" + i, StoreOp.NO_DATA));
         }
@@ -177,24 +181,30 @@ class SimStoreTest {
     }
 
     private void advance(long ms) {
-        schedule.scheduler.advance(ms);
+        timeline.advance(ms);
     }
 
     /** A client process, its session events and its results. */
     private final class Client {
-        private final PausableLoop loop;
+        private final SimProcess process;
+        private final SimLoop loop;
         private final SimStore store;
         private final List<SessionEvent> events = new ArrayList<>();
         private final List<Outcome<List<OpResult>>> outcomes = new ArrayList<>();
 
         Client(String machine) {
-            loop = new PausableLoop(schedule.scheduler.loop(machine));
+            process = new SimProcess(machine, timeline, timeline.clock());
+            loop = process.loop("store");
             store = zooKeeper.connect(machine, loop, TIMEOUT_MS);
             store.start(events::add);
         }
 
         void setPaused(boolean paused) {
-            loop.setPaused(paused);
+            if (paused) {
+                process.pause();
+            } else {
+                process.resume();
+            }
             store.setPaused(paused);
         }
 

@@ -4,6 +4,7 @@ import io.moldau.controller.store.MemoryTree;
 import io.moldau.controller.store.Outcome;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimZooKeeper {
 
     private static final long RESTORED_SESSION_MICROS = 6_000_000;
+    private static final int PATIENT_SESSION_MS = 20 * 86_400_000;
 
-    private final Schedule schedule;
+    private final Timeline timeline;
     private final MemoryTree tree;
     private final Map<Long, Session> sessions = new TreeMap<>();
     private final Map<String, SimStore> clients = new TreeMap<>();
@@ -32,17 +34,27 @@ public final class SimZooKeeper {
     private boolean up = true;
     private int restores;
 
-    /** @param clock the ensemble's clock, for the times in the tree; the schedule decides when sessions expire */
-    public SimZooKeeper(Schedule schedule, Clock clock) {
-        this.schedule = schedule;
+    /** An ensemble with the clock of the timeline's own process. */
+    public SimZooKeeper(Timeline timeline) {
+        this(timeline, timeline.clock());
+    }
+
+    /** @param clock the ensemble's clock, for the times in the tree; the timeline decides when sessions expire */
+    public SimZooKeeper(Timeline timeline, Clock clock) {
+        this.timeline = timeline;
         this.tree = new MemoryTree(clock);
     }
 
     /** The client of a new process on a machine; the machine's earlier client is killed or closed. */
     public SimStore connect(String machine, Loop loop, int sessionTimeoutMs) {
-        SimStore client = new SimStore(this, schedule, machine, loop, sessionTimeoutMs);
+        SimStore client = new SimStore(this, timeline, machine, loop, sessionTimeoutMs);
         clients.put(machine, client);
         return client;
+    }
+
+    /** The client of a new machine whose session outlasts weeks without a connection. */
+    public SimStore connect(Loop loop) {
+        return connect("machine-" + clients.size(), loop, PATIENT_SESSION_MS);
     }
 
     /** The tree, for checks. */
@@ -122,7 +134,7 @@ public final class SimZooKeeper {
         List.copyOf(sessions.values()).forEach(this::end);
         int restore = ++restores;
         for (long owner : tree.restore(backup)) {
-            schedule.after(RESTORED_SESSION_MICROS, "zk session " + owner + " of the backup runs out", () -> {
+            timeline.afterMicros(RESTORED_SESSION_MICROS, "zk session " + owner + " of the backup runs out", () -> {
                 if (restore == restores) {
                     tree.endSession(owner);
                 }
@@ -216,9 +228,9 @@ public final class SimZooKeeper {
         }
         int timeoutMs = session.client().sessionTimeoutMs();
         int limitMs = timeoutMs
-                - schedule.chance().nextInt(timeoutMs / 3)
-                + schedule.chance().nextInt(timeoutMs / 6);
-        schedule.after(limitMs * 1_000L, "zk session of " + session.client() + " runs out", () -> {
+                - timeline.chance().nextInt(timeoutMs / 3)
+                + timeline.chance().nextInt(timeoutMs / 6);
+        timeline.afterMicros(limitMs * 1_000L, "zk session of " + session.client() + " runs out", () -> {
             if (up && session.isSilentSince(silence)) {
                 end(session);
             }

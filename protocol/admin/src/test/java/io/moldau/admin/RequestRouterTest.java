@@ -17,10 +17,10 @@ import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
-import io.moldau.protocol.runtime.ManualScheduler;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 
 class RequestRouterTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
     private final Map<Integer, FakeBroker> brokers = new TreeMap<>();
     private GroupAdmin groups;
     private LogAdmin logs;

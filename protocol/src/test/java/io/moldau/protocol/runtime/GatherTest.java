@@ -3,6 +3,8 @@ package io.moldau.protocol.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,9 +12,9 @@ import org.junit.jupiter.api.Test;
 
 class GatherTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop home = scheduler.loop("home");
-    private final ManualLoop away = scheduler.loop("away");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop home = scheduler.loop("home");
+    private final SimLoop away = scheduler.loop("away");
     private final List<List<String>> complete = new ArrayList<>();
 
     @Test

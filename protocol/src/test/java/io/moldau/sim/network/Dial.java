@@ -66,7 +66,7 @@ final class Dial {
             return;
         }
         SimListener listener = to.listener(port);
-        if (listener == null) {
+        if (listener == null || to.unplugged().contains(port)) {
             fail(
                     network.link(to, from).delayNs(),
                     new ConnectionRefusedException("refused by " + to + ":" + port, null));

@@ -1,5 +1,6 @@
 package io.moldau.sim.network;
 
+import io.moldau.sim.runtime.Timeline;
 import java.util.random.RandomGenerator;
 
 /** The network link from one host to another; the opposite direction is another link. */
@@ -11,11 +12,14 @@ final class Link {
     private static final int HICCUP_NS = 30_000_000;
 
     private final RandomGenerator chance;
+    private final boolean steady;
+    private long latencyNs;
     private boolean cut;
     private int slowness = 1;
 
-    Link(RandomGenerator chance) {
-        this.chance = chance;
+    Link(Timeline timeline) {
+        this.chance = timeline.chance();
+        this.steady = timeline.isSteady();
     }
 
     boolean isCut() {
@@ -31,8 +35,16 @@ final class Link {
         slowness = times;
     }
 
+    /** Sets the delay of every packet on a steady timeline. */
+    void setLatencyNs(long ns) {
+        latencyNs = ns;
+    }
+
     /** The delay of the next packet; rarely that of a retransmitted one. */
     long delayNs() {
+        if (steady) {
+            return latencyNs;
+        }
         int hiccup = chance.nextInt(ONE_HICCUP_IN) == 0 ? chance.nextInt(HICCUP_NS) : 0;
         return (long) (MIN_NS + chance.nextInt(JITTER_NS)) * slowness + hiccup;
     }

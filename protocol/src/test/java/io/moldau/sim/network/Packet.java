@@ -26,8 +26,9 @@ final class Packet implements Traced {
         this.cause = cause;
         this.bytes = frame == null ? 0 : frame.readableBytes();
         this.fingerprint = frame == null ? 0 : ByteBufUtil.hashCode(frame);
-        this.correlationId = frame == null ? -1 : correlationId(pipe, frame);
-        this.apiKey = frame == null ? -1 : apiKey(pipe, frame, correlationId);
+        boolean hasHeader = bytes >= Integer.BYTES + (pipe.carriesRequests() ? CORRELATION_ID_IN_REQUEST : 0);
+        this.correlationId = frame == null || !hasHeader ? -1 : correlationId(pipe, frame);
+        this.apiKey = frame == null || !hasHeader ? -1 : apiKey(pipe, frame, correlationId);
     }
 
     /** A packet with a frame that has no size prefix; it takes ownership of the frame. */

@@ -64,7 +64,8 @@ final class Pipe {
 
     private void transmit(Packet packet, long delayNs) {
         long nowNs = network.timeline().nowNs();
-        lastArrivalNs = Math.max(lastArrivalNs + 1, nowNs + delayNs);
+        long gapNs = network.timeline().isSteady() ? 0 : 1;
+        lastArrivalNs = Math.max(lastArrivalNs + gapNs, nowNs + delayNs);
         if (to.loop().process().isDead()) {
             from.refusedByKernel(lastArrivalNs - nowNs);
         } else {

@@ -2,6 +2,7 @@ package io.moldau.sim.network;
 
 import io.moldau.sim.runtime.SimProcess;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Both ends of a connection. */
@@ -42,6 +43,14 @@ final class SimConnection {
         SimEnd near = dialled;
         SimEnd far = accepted;
         return near != null && far != null && ((near.isOn(a) && far.isOn(b)) || (near.isOn(b) && far.isOn(a)));
+    }
+
+    boolean leadsTo(int port) {
+        return dialled != null && dialled.peer().getPort() == port;
+    }
+
+    int openEnds() {
+        return (int) Arrays.stream(ends()).filter(end -> !end.isEnded()).count();
     }
 
     /** Ends both ends at once. */

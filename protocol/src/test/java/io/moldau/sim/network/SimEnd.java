@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a connection, on its loop. Buffers are on the heap and not pooled, as a process may die without releasing
- * them.
+ * them. On a steady timeline they come from Netty's default allocator, which reports leaks.
  */
 final class SimEnd implements Connection {
 
@@ -82,7 +82,7 @@ final class SimEnd implements Connection {
 
     @Override
     public ByteBufAllocator allocator() {
-        return ALLOCATOR;
+        return loop.process().timeline().isSteady() ? ByteBufAllocator.DEFAULT : ALLOCATOR;
     }
 
     @Override
@@ -94,7 +94,7 @@ final class SimEnd implements Connection {
         }
         ByteBuf frame;
         try {
-            frame = Parts.copyAndRelease(parts, ALLOCATOR);
+            frame = Parts.copyAndRelease(parts, allocator());
         } catch (IOException e) {
             endSoon(e);
             return;
@@ -130,6 +130,7 @@ final class SimEnd implements Connection {
     /** A frame has arrived. */
     void arrive(ByteBuf frame) {
         if (ended) {
+            frame.release();
             return;
         }
         received.add(frame.slice());
@@ -149,6 +150,7 @@ final class SimEnd implements Connection {
             if (frame.readableBytes() > options.maxFrameBytes()
                     || !options.budget().reserve(frame.readableBytes(), frame.readableBytes())) {
                 end(new BadFrameException("a frame of " + frame.readableBytes() + " bytes is too large"));
+                frame.release();
             } else {
                 handler.onFrame(frame);
             }
@@ -226,6 +228,7 @@ final class SimEnd implements Connection {
             return;
         }
         ended = true;
+        received.forEach(ByteBuf::release);
         received.clear();
         connection.onEnded();
         ConnectionHandler notified = handler;

@@ -3,6 +3,8 @@ package io.moldau.sim.network;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +14,13 @@ final class SimHost {
     private final String name;
     private final InetAddress address;
     private final TreeMap<Integer, SimListener> listeners = new TreeMap<>();
+    private final Set<Integer> unplugged = new HashSet<>();
     private boolean up = true;
 
-    SimHost(String name, int number) {
+    SimHost(String name, byte[] ip) {
         this.name = name;
         try {
-            this.address = InetAddress.getByAddress(name, new byte[] {10, 0, (byte) (number >> 8), (byte) number});
+            this.address = InetAddress.getByAddress(name, ip);
         } catch (UnknownHostException e) {
             throw new AssertionError("four bytes are an address", e);
         }
@@ -47,6 +50,11 @@ final class SimHost {
     SimListener listener(int port) {
         SimListener listener = listeners.get(port);
         return listener == null || listener.isDead() ? null : listener;
+    }
+
+    /** The ports that refuse connections although a process may listen. */
+    Set<Integer> unplugged() {
+        return unplugged;
     }
 
     void bind(SimListener listener) {

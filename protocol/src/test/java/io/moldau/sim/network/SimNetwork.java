@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** All hosts, the links between them, and all connections with at least one open end. */
 public final class SimNetwork {
@@ -29,6 +30,7 @@ public final class SimNetwork {
     private final List<SimConnection> connections = new ArrayList<>();
 
     private final List<RequestListener> requestListeners = new ArrayList<>();
+    private @Nullable SimHost only;
     private Tamper tamper = Tamper.NONE;
 
     public SimNetwork(Timeline timeline) {
@@ -138,15 +140,30 @@ public final class SimNetwork {
     }
 
     SimHost host(String name) {
-        return hosts.computeIfAbsent(name, key -> new SimHost(key, hosts.size() + 1));
+        if (only != null) {
+            return only;
+        }
+        int number = hosts.size() + 1;
+        return hosts.computeIfAbsent(
+                name, key -> new SimHost(key, new byte[] {10, 0, (byte) (number >> 8), (byte) number}));
     }
 
     Link link(SimHost from, SimHost to) {
-        return links.computeIfAbsent(new Way(from.name(), to.name()), way -> new Link(timeline.chance()));
+        return links.computeIfAbsent(new Way(from.name(), to.name()), way -> new Link(timeline));
     }
 
     boolean isCut(SimHost from, SimHost to) {
         return link(from, to).isCut() || !to.isUp();
+    }
+
+    /** A host with the loopback address, which every name means. */
+    SimHost onlyHost() {
+        only = new SimHost("localhost", new byte[] {127, 0, 0, 1});
+        return only;
+    }
+
+    int connections() {
+        return connections.stream().mapToInt(SimConnection::openEnds).sum() / 2;
     }
 
     void add(SimConnection connection) {
@@ -157,7 +174,7 @@ public final class SimNetwork {
         connections.remove(connection);
     }
 
-    private void each(Consumer<SimConnection> action) {
+    void each(Consumer<SimConnection> action) {
         List.copyOf(connections).forEach(action);
     }
 

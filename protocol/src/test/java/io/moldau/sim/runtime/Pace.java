@@ -12,19 +12,27 @@ final class Pace {
     private static final int LONG_WORK_NS = 300_000_000;
     private static final int ONE_LONG_WORK_IN = 50;
 
+    private final Timeline timeline;
     private final RandomGenerator chance;
 
-    Pace(RandomGenerator chance) {
-        this.chance = chance;
+    Pace(Timeline timeline) {
+        this.timeline = timeline;
+        this.chance = timeline.chance();
     }
 
     /** The delay from the moment a loop could run a task to its end. */
     long turnNs() {
+        if (timeline.isSteady()) {
+            return 0;
+        }
         return chance.nextInt(ONE_STALL_IN) == 0 ? chance.nextInt(STALL_NS) : 1 + chance.nextInt(TURN_NS);
     }
 
     /** The duration of blocking work: disk reads, writes and forces. */
     long workNs() {
-        return 1L + chance.nextInt(chance.nextInt(ONE_LONG_WORK_IN) == 0 ? LONG_WORK_NS : WORK_NS);
+        long randomNs = timeline.isSteady()
+                ? 0
+                : 1L + chance.nextInt(chance.nextInt(ONE_LONG_WORK_IN) == 0 ? LONG_WORK_NS : WORK_NS);
+        return timeline.backgroundDelayNs() + randomNs;
     }
 }

@@ -4,7 +4,10 @@ import io.moldau.protocol.runtime.Clock;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The clocks of one machine. Both run a little too fast or too slow; {@link #jump} changes the wall clock. */
+/**
+ * The clocks of one machine. Both run a little too fast or too slow, unless the timeline is steady; {@link #jump}
+ * changes the wall clock.
+ */
 public final class SimClock implements Clock {
 
     private static final double MAX_DRIFT = 0.02;
@@ -16,7 +19,14 @@ public final class SimClock implements Clock {
 
     public SimClock(Timeline timeline) {
         this.timeline = timeline;
-        this.rate = 1 - MAX_DRIFT + 2 * MAX_DRIFT * timeline.chance().nextDouble();
+        if (timeline.isSteady()) {
+            this.rate = 1;
+            // Code must not rely on a monotonic clock that starts at zero.
+            skip(1_000);
+            jump(-1_000);
+        } else {
+            this.rate = 1 - MAX_DRIFT + 2 * MAX_DRIFT * timeline.chance().nextDouble();
+        }
     }
 
     @Override
@@ -33,6 +43,11 @@ public final class SimClock implements Clock {
     public <T> @Nullable T await(BlockingQueue<T> queue, long nanos) {
         timeline.await(() -> !queue.isEmpty(), (long) (nanos / rate));
         return queue.poll();
+    }
+
+    /** Advances the timeline by {@code ms} of this clock, and runs none of the events that fall due. */
+    public void advance(long ms) {
+        timeline.pass(timelineNs(ms));
     }
 
     /** Moves the wall clock forwards or backwards. */

@@ -53,6 +53,11 @@ public final class SimLoop implements Loop {
         return timeline.add(delayNs, process, this, task);
     }
 
+    /** Runs an action at once, as a task of this loop, so that a test can call objects that belong to the loop. */
+    public void call(Runnable action) {
+        timeline.as(new Event(timeline.nowNs(), 0, process, this, action), action);
+    }
+
     /** Runs a task when the current one has ended: a loop flushes its connections before it takes the next task. */
     public void afterTask(Runnable task) {
         assertOnLoop();
@@ -64,10 +69,16 @@ public final class SimLoop implements Loop {
         timeline.add(delayNs, process, this, event);
     }
 
-    /** A contained exception is a defect, too, and ends the run: as an error, which no code contains. */
+    /**
+     * A contained exception is a defect, too, and ends a random run: as an error, which no code contains. A steady
+     * timeline only logs it, as production does, so that a test can see the containment.
+     */
     @Override
     public void onContained(String where, RuntimeException cause) {
-        throw new AssertionError(where + " on " + name(), cause);
+        if (!timeline.isSteady()) {
+            throw new AssertionError(where + " on " + name(), cause);
+        }
+        Loop.super.onContained(where, cause);
     }
 
     @Override

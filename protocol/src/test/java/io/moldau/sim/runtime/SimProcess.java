@@ -29,7 +29,7 @@ public final class SimProcess {
         this.name = name;
         this.timeline = timeline;
         this.clock = clock;
-        this.pace = new Pace(timeline.chance());
+        this.pace = new Pace(timeline);
     }
 
     public String name() {

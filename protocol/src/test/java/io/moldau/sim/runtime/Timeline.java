@@ -1,10 +1,12 @@
 package io.moldau.sim.runtime;
 
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * from the one generator, so the seed decides the whole run, and {@link #hash} differs from the first event on that
  * differs between two runs.
  *
+ * <p>A unit test uses a {@linkplain #Timeline() steady} timeline, and moves it with {@link #runReady} and {@link
+ * #advance}.
+ *
  * <p>One thread only.
  */
 public final class Timeline {
@@ -26,7 +31,12 @@ public final class Timeline {
 
     private static final int MAX_WAKING_NS = 2_000_000;
 
+    private static final int MAX_EVENTS_AT_ONE_MOMENT = 10_000_000;
+
     private final RandomGenerator chance;
+    private final boolean steady;
+    private @Nullable SimProcess own;
+    private long backgroundDelayNs;
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final Trace trace = new Trace();
     private long nowNs;
@@ -42,10 +52,111 @@ public final class Timeline {
     private boolean waiting;
 
     /** What follows the current event at once. */
-    private final Queue<Runnable> followUps = new ArrayDeque<>();
+    private Queue<Runnable> followUps = new ArrayDeque<>();
 
+    /** A timeline on which every delay is random. */
     public Timeline(RandomGenerator chance) {
         this.chance = chance;
+        this.steady = false;
+    }
+
+    /**
+     * A steady timeline, on which a test can check each step: tasks, background work and messages take no time unless
+     * the test says so, clocks are exact, and the call that runs a task throws the exception of that task.
+     */
+    public Timeline() {
+        this.chance = new SplittableRandom(0);
+        this.steady = true;
+    }
+
+    public boolean isSteady() {
+        return steady;
+    }
+
+    /** The process of a test that needs only one. */
+    public SimProcess process() {
+        if (own == null) {
+            own = new SimProcess("test", this, new SimClock(this));
+        }
+        return own;
+    }
+
+    /** A new loop of {@link #process}. */
+    public SimLoop loop(String name) {
+        return new SimLoop(name, process());
+    }
+
+    /** The clock of {@link #process}. */
+    public SimClock clock() {
+        return process().clock();
+    }
+
+    /** The background threads of {@link #process}. */
+    public Background background() {
+        return process().background();
+    }
+
+    /** Delays background work by {@code ms} from now on, like a slow disk. */
+    public void delayBackground(long ms) {
+        backgroundDelayNs = ms * 1_000_000;
+    }
+
+    long backgroundDelayNs() {
+        return backgroundDelayNs;
+    }
+
+    /** Runs all events that are due now, including new ones, until none is due. */
+    public void runReady() {
+        advance(0);
+    }
+
+    /** Advances the time by {@code ms} and runs each event at its due time. */
+    public void advance(long ms) {
+        long untilNs = nowNs + ms * 1_000_000;
+        as(null, () -> {
+            int atOneMoment = 0;
+            for (long beforeNs = nowNs; stepUntil(untilNs); beforeNs = nowNs) {
+                atOneMoment = nowNs == beforeNs ? atOneMoment + 1 : 0;
+                if (atOneMoment == MAX_EVENTS_AT_ONE_MOMENT) {
+                    throw new AssertionError("tasks keep posting tasks and time stands still");
+                }
+            }
+        });
+    }
+
+    /** Advances the time by milliseconds until the condition holds; fails if it does not within {@code limitMs}. */
+    public void advanceUntil(BooleanSupplier condition, long limitMs) {
+        runReady();
+        for (long passedMs = 0; !condition.getAsBoolean(); passedMs++) {
+            if (passedMs == limitMs) {
+                throw new AssertionError("condition not reached within " + limitMs + " ms of virtual time");
+            }
+            advance(1);
+        }
+    }
+
+    /** Events that have not run yet; cancelled timers count until their time comes. */
+    public int pending() {
+        return queue.size();
+    }
+
+    /** Advances the time and runs nothing: the events that fall due are late. */
+    void pass(long ns) {
+        nowNs += ns;
+    }
+
+    /** Runs an action at once as the given event, or outside of any; then the interrupted event continues. */
+    void as(@Nullable Event event, Runnable action) {
+        Event interrupted = current;
+        Queue<Runnable> itsFollowUps = followUps;
+        current = event;
+        followUps = new ArrayDeque<>();
+        try {
+            runWithFollowUps(action);
+        } finally {
+            current = interrupted;
+            followUps = itsFollowUps;
+        }
     }
 
     /** Sets what runs after each event. */
@@ -99,6 +210,11 @@ public final class Timeline {
     /** Runs an event of the whole world after a delay. */
     public void after(long delayNs, Traced action) {
         add(delayNs, null, null, action);
+    }
+
+    /** The same for an event with a fixed description. */
+    public void afterMicros(long delayMicros, String words, Runnable action) {
+        after(delayMicros * 1_000, Traced.of(words, action));
     }
 
     /** The same for an event that is too frequent for the story. */
@@ -200,7 +316,7 @@ public final class Timeline {
             queue.poll();
             Runnable action = next.action();
             if (action != null && (next.process == null || next.process.admits(next))) {
-                nowNs = next.atNs();
+                nowNs = Math.max(nowNs, next.atNs());
                 run(next, action);
                 afterEvent.run();
                 return true;
@@ -215,19 +331,26 @@ public final class Timeline {
         current = event;
         last = event;
         try {
-            action.run();
-            for (Runnable next = followUps.poll(); next != null; next = followUps.poll()) {
-                next.run();
-            }
+            runWithFollowUps(action);
         } catch (ProcessDeath death) {
             note(event.place() + " dies at " + death.getMessage());
         } catch (DefectException e) {
             throw e; // of an event during a wait
         } catch (RuntimeException | Error e) {
+            if (steady) {
+                throw e;
+            }
             throw new DefectException(event.place() + " at " + Trace.time(nowNs) + ": " + e, e);
         } finally {
             current = null;
             followUps.clear();
+        }
+    }
+
+    private void runWithFollowUps(Runnable action) {
+        action.run();
+        for (Runnable next = followUps.poll(); next != null; next = followUps.poll()) {
+            next.run();
         }
     }
 }

@@ -18,7 +18,7 @@ import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsRes
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse;
 import io.moldau.protocol.message.ListGroupsRequest;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ class AbandonedChangesTest {
     void aChangeThatWaitsForTheStoreEndsWithItsConnection() {
         // With a scheduler of its own the network runs while the store's loop stands still.
         ServedHandlers served = new ServedHandlers(
-                new ManualScheduler(),
+                new Timeline(),
                 new IncrementalAlterConfigsHandler(broker.changes, new Loggers(1, new FakeLogLevels(Map.of()))));
         served.ask(retention("86400000"), IncrementalAlterConfigsResponse.class);
         broker.scheduler.runReady();

@@ -22,7 +22,6 @@ import io.moldau.controller.publish.BrokerChannel;
 import io.moldau.controller.publish.Publisher;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.ConfigWriter;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.MemoryTree;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.LeaderAndIsrResponse;
@@ -30,13 +29,15 @@ import io.moldau.protocol.message.StopReplicaRequest;
 import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.runtime.Alarms;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,10 +53,11 @@ public final class OneBroker implements BrokerChannel {
 
     public static final String LISTENER = "PLAINTEXT";
 
-    public final ManualScheduler scheduler = new ManualScheduler();
-    public final ManualLoop loop = scheduler.loop("home");
-    final MemoryTree tree = new MemoryTree(scheduler.clock());
-    public final MemoryStore store = tree.connect(loop);
+    public final Timeline scheduler = new Timeline();
+    public final SimLoop loop = scheduler.loop("home");
+    final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
+    final MemoryTree tree = zooKeeper.tree();
+    public final SimStore store = zooKeeper.connect(loop);
     public final MetadataCache metadata = new MetadataCache(loop);
     public final BrokerConfig config;
     public final StoredConfigs stored = new StoredConfigs(loop);
@@ -91,7 +93,7 @@ public final class OneBroker implements BrokerChannel {
                 1,
                 LISTENER,
                 new Dialer(
-                        new ManualTransport(scheduler),
+                        new SimTransport(scheduler),
                         scheduler.clock(),
                         loop,
                         new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),

@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.config.AuthorizerConfig;
-import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.QuorumSendRequest;
 import io.moldau.protocol.message.QuorumSendResponse;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,7 +27,7 @@ class QuorumSendHandlerTest {
         "User:alice, ours, CLUSTER_AUTHORIZATION_FAILED"
     })
     void onlySuperUsersOfThisClusterReachTheQuorum(String principal, @Nullable String clusterId, ErrorCode expected) {
-        ManualScheduler scheduler = new ManualScheduler();
+        Timeline scheduler = new Timeline();
         List<byte[]> received = new ArrayList<>();
         QuorumSendHandler handler = new QuorumSendHandler(
                 message -> {
@@ -51,16 +49,14 @@ class QuorumSendHandlerTest {
 
     @Test
     void aMessageCountsAsRequestMemoryUntilTheQuorumHasIt() {
-        ManualScheduler network = new ManualScheduler();
-        ManualScheduler store = new ManualScheduler();
+        Timeline network = new Timeline();
+        Timeline store = new Timeline();
         QuorumSendHandler handler = new QuorumSendHandler(
                 message -> ErrorCode.NONE,
                 store.loop("store"),
                 new AuthorizerConfig(false, Set.of(), true),
                 () -> null);
-        ServedHandlers served = new ServedHandlers(
-                network,
-                new InterBrokerOnly<>(handler, BrokerConfig.of(Map.of()).network()));
+        ServedHandlers served = new ServedHandlers(network, handler);
 
         served.ask(new QuorumSendRequest(null, new byte[10_000], null), 0, QuorumSendResponse.class);
 

@@ -15,9 +15,10 @@ import io.moldau.protocol.message.FetchRequest.ForgottenTopic;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.moldau.protocol.metrics.Counters;
-import io.moldau.protocol.runtime.ManualClock;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -37,7 +38,7 @@ class FetchPlanTest {
     private static final int IDS = 13;
     private static final Uuid ID = new Uuid(7, 8);
 
-    private final ManualClock clock = new ManualClock();
+    private final SimClock clock = new Timeline().clock();
     private final FetchSessionCacheShard sessions = sessions(2);
 
     private static final int MAX_PARTITIONS = 10;

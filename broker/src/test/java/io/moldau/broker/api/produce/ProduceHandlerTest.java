@@ -22,10 +22,10 @@ import io.moldau.protocol.message.ProduceResponse;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -86,7 +86,7 @@ class ProduceHandlerTest {
     /** A request may have the maximum size, and thousands of them may wait for one coordinator. */
     @Test
     void requestsThatWaitForATransactionCoordinatorCountAsRequestMemory() {
-        ManualTransport transport = new ManualTransport(broker.scheduler);
+        SimTransport transport = new SimTransport(broker.scheduler);
         FakeBroker silent = new FakeBroker(transport);
         silent.on(ApiKey.ADD_PARTITIONS_TO_TXN, (request, header) -> null);
         ServedHandlers verifying = new ServedHandlers(
@@ -106,7 +106,7 @@ class ProduceHandlerTest {
         assertThat(verifying.server().requestMemoryBytes()).isZero();
     }
 
-    private TransactionVerifier verifier(ManualTransport transport, int coordinatorPort) {
+    private TransactionVerifier verifier(SimTransport transport, int coordinatorPort) {
         Endpoint endpoint = new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "localhost", coordinatorPort);
         BrokerRegistration coordinator = new BrokerRegistration(FOLLOWER, -1, List.of(endpoint), null);
         Dialer dialer = new Dialer(

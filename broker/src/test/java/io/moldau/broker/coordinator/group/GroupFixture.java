@@ -15,8 +15,8 @@ import io.moldau.protocol.message.OffsetCommitResponse;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +29,8 @@ public final class GroupFixture {
     public static final long RETENTION_MS = 7 * 86_400_000L;
     public static final String GROUP = "crew";
 
-    public final ManualScheduler scheduler = new ManualScheduler();
-    public final ManualLoop loop = scheduler.loop("groups");
+    public final Timeline scheduler = new Timeline();
+    public final SimLoop loop = scheduler.loop("groups");
     public final GroupConfig config;
     private final SplittableRandom random = new SplittableRandom(1);
 

@@ -1,10 +1,10 @@
 package io.moldau.broker.coordinator.txn;
 
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import java.util.SplittableRandom;
 
 /** A cluster without a transaction coordinator. */
@@ -18,9 +18,9 @@ public final class NoCoordinator {
     }
 
     private static Dialer dialer() {
-        ManualScheduler scheduler = new ManualScheduler();
+        Timeline scheduler = new Timeline();
         return new Dialer(
-                new ManualTransport(scheduler),
+                new SimTransport(scheduler),
                 scheduler.clock(),
                 scheduler.loop("home"),
                 new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));

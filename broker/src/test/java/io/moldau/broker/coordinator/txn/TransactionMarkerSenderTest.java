@@ -19,14 +19,14 @@ import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerParti
 import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerResult;
 import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerTopicResult;
 import io.moldau.protocol.record.ControlRecord;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,9 +40,9 @@ class TransactionMarkerSenderTest {
     private static final int TIMEOUT_MS = 1_000;
     private static final int DURING_DELETE = -2;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop controllerLoop = scheduler.loop("home");
-    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop controllerLoop = scheduler.loop("home");
+    private final SimTransport transport = new SimTransport(scheduler);
     private final List<FakeBroker> brokers = List.of(new FakeBroker(transport), new FakeBroker(transport));
     private final MetadataCache metadata = new MetadataCache(controllerLoop);
     private final List<Long> written = new ArrayList<>();

@@ -7,8 +7,8 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.TransactionConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +37,8 @@ final class TransactionScene {
         }
     }
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualLoop loop = scheduler.loop("transactions");
+    final Timeline scheduler = new Timeline();
+    final SimLoop loop = scheduler.loop("transactions");
     final List<Sent> markers = new ArrayList<>();
     final TransactionConfig config = BrokerConfig.of(Map.of()).transactions();
     private final TransactionCoordinatorKind kind = new TransactionCoordinatorKind(

@@ -14,12 +14,12 @@ import io.moldau.protocol.message.AddPartitionsToTxnResponse;
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnPartitionResult;
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,8 +31,8 @@ class TransactionVerifierTest {
     private static final TopicPartition ZERO = new TopicPartition("topic", 0);
     private static final TopicPartition ONE = new TopicPartition("topic", 1);
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
     private final FakeBroker coordinator = new FakeBroker(transport);
     private final List<String> answers = new ArrayList<>();
     private @Nullable BrokerRegistration known = new BrokerRegistration(

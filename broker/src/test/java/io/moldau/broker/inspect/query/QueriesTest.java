@@ -19,7 +19,6 @@ import io.moldau.protocol.message.QueryResponse.MissingBroker;
 import io.moldau.protocol.relations.Relation;
 import io.moldau.protocol.relations.RowCodec;
 import io.moldau.protocol.relations.View;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.security.acl.AclEntry;
 import io.moldau.protocol.security.acl.AclOperation;
@@ -27,6 +26,7 @@ import io.moldau.protocol.security.acl.PatternType;
 import io.moldau.protocol.security.acl.PermissionType;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import io.moldau.protocol.security.acl.ResourceType;
+import io.moldau.sim.runtime.Timeline;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class QueriesTest {
     private static final View<String> BY_TOPIC = View.<String>named("r", "").text("topic", "", name -> name);
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final Catalog catalog = new Catalog();
     private final List<String> evaluated = new ArrayList<>();
     private final Queries queries = new Queries(

@@ -10,8 +10,8 @@ import io.moldau.protocol.message.FetchRelationsResponse;
 import io.moldau.protocol.message.FetchRelationsResponse.RelationFragment;
 import io.moldau.protocol.relations.RowCodec;
 import io.moldau.protocol.relations.View;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.InvalidFrameException;
+import io.moldau.sim.runtime.Timeline;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LocalFragmentsTest {
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final Catalog catalog = new Catalog();
     private final LocalFragments local = new LocalFragments(
             1, catalog, scheduler.loop("controller"), scheduler.background(), scheduler.clock(), 1 << 20);

@@ -2,15 +2,15 @@ package io.moldau.broker.inspect.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.protocol.runtime.ManualClock;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DiskGrowthTest {
-    private final ManualClock clock = new ManualScheduler().clock();
+    private final SimClock clock = new Timeline().clock();
     private final SimDisk disk = new SimDisk("d");
     private final DiskGrowth growth = new DiskGrowth(List.of(disk), clock);
 

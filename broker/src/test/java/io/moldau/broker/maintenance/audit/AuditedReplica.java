@@ -29,10 +29,10 @@ import io.moldau.protocol.message.ReadReplicaRequest;
 import io.moldau.protocol.message.ReadReplicaResponse;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.disk.SimDisk;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,7 +56,7 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
 
     final SimDisk disk = new SimDisk("memory");
     final List<Finding> findings = new ArrayList<>();
-    final ManualScheduler scheduler;
+    final Timeline scheduler;
     Log log;
     boolean isLive = true;
     boolean isCancelled;
@@ -64,12 +64,12 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
     int compared;
 
     private final List<AuditedReplica> all;
-    private final ManualLoop loop;
+    private final SimLoop loop;
     private final TopicConfig config;
     private final LogLoader loader = new LogLoader();
     private final SegmentRecovery rules = new SegmentRecovery();
 
-    private AuditedReplica(List<AuditedReplica> all, ManualScheduler scheduler, ManualLoop loop, TopicConfig config)
+    private AuditedReplica(List<AuditedReplica> all, Timeline scheduler, SimLoop loop, TopicConfig config)
             throws IOException {
         this.all = all;
         this.scheduler = scheduler;
@@ -82,8 +82,8 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
      * Empty replicas whose segments end at different offsets: the first has room for four batches, the next for five.
      */
     static List<AuditedReplica> empty(int count, String policy) throws IOException {
-        var scheduler = new ManualScheduler();
-        ManualLoop loop = scheduler.loop("partition");
+        var scheduler = new Timeline();
+        SimLoop loop = scheduler.loop("partition");
         List<AuditedReplica> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Map<String, String> settings = Map.of(

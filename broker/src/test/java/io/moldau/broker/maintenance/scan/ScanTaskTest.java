@@ -8,14 +8,14 @@ import io.moldau.broker.jobs.JobKind;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.protocol.message.PlanScanResponse.PlannedRange;
 import io.moldau.protocol.message.ScanStepResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ScanTaskTest {
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("controller");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("controller");
     private final Job job =
             new Jobs(1, loop, scheduler.clock()).start(JobKind.SCAN, "", loop, Cancellation.by(() -> {}));
     private final ScanTask task = new ScanTask(job.addTask("", 100), 0, new PlannedRange(0, 30, 100), false);

@@ -10,11 +10,11 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.PasswordEncoder;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.SslConfig;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.runtime.system.SystemClock;
 import io.moldau.protocol.security.TestAuthority;
 import io.moldau.protocol.security.system.SystemSecurity;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -46,8 +46,8 @@ class ListenersTest {
     private static final X509Bundle FIRST = AUTHORITY.issue("CN=broker");
     private static final X509Bundle SECOND = AUTHORITY.issue("CN=broker");
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("controller");
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("controller");
     private final Map<String, String> properties = new HashMap<>(AUTHORITY.trust());
     private final Map<String, String> stored = new HashMap<>();
     private final Path file;

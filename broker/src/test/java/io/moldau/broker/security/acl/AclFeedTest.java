@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.controller.store.AclChangeNode;
 import io.moldau.controller.store.AclNode;
-import io.moldau.controller.store.MemoryStore;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ApiException;
@@ -17,6 +16,7 @@ import io.moldau.protocol.security.acl.PatternType;
 import io.moldau.protocol.security.acl.PermissionType;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import io.moldau.protocol.security.acl.ResourceType;
+import io.moldau.sim.store.SimStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ class AclFeedTest extends StoreFixture {
     private static final ResourcePattern ORDERS =
             new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL);
 
-    private AclFeed feed(MemoryStore session) {
+    private AclFeed feed(SimStore session) {
         AclFeed feed = new AclFeed(session, new AuthorizerConfig(true, Set.of(), true));
         assertThat(ask(feed::start).isDone()).isTrue();
         return feed;
@@ -77,10 +77,10 @@ class AclFeedTest extends StoreFixture {
             }
             scheduler.runReady();
             if (fault == 1) {
-                other.resume();
+                other.reconnect();
                 loop.call(reader::resume);
             } else if (fault == 2) {
-                other.establish();
+                other.reconnect();
                 loop.call(() -> reader.start(done -> {}));
             }
             scheduler.runReady();

@@ -16,8 +16,8 @@ import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,8 +44,8 @@ final class QuorumScene {
     static final int SNAPSHOT_ENTRIES = 20;
     private static final String ALIAS = "alias";
 
-    final ManualScheduler scheduler = new ManualScheduler();
-    final ManualLoop loop = scheduler.loop("store");
+    final Timeline scheduler = new Timeline();
+    final SimLoop loop = scheduler.loop("store");
     /** Brokers that neither send nor receive. */
     final Set<Integer> isolated = new HashSet<>();
     /** Pairs of brokers that do not reach each other. */

@@ -3,7 +3,8 @@ package io.moldau.protocol.security.sasl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.protocol.runtime.ManualClock;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ class RefreshedTest {
     private static final long REFRESH_MS = 60_000;
     private static final long LIFETIME_MS = 100_000;
 
-    private final ManualClock clock = new ManualClock();
+    private final SimClock clock = new Timeline().clock();
     private final AtomicInteger loads = new AtomicInteger();
     private final Refreshed<Integer> value =
             new Refreshed<>("the number", this::load, new Refreshed.Retries(100, 300), clock);
@@ -41,7 +42,7 @@ class RefreshedTest {
         }
         clock.advance(LIFETIME_MS - REFRESH_MS);
         assertThatThrownBy(value::get).hasMessage("still waiting for the number");
-        clock.jumpWall(-1);
+        clock.jump(-1);
         succeeds.complete(true);
         assertThat(valueAfter(1, false)).isEqualTo(2);
     }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.Settings;
-import io.moldau.protocol.runtime.ManualClock;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.Identity;
@@ -15,6 +14,8 @@ import io.moldau.protocol.security.ScramCredential;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.ScramMechanism;
 import io.moldau.protocol.security.ServerMechanism;
+import io.moldau.sim.runtime.SimClock;
+import io.moldau.sim.runtime.Timeline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds mechanisms from properties, and connects two ends without a network. */
 public final class SaslFixture implements ScramCredentials {
-    public final ManualClock clock = new ManualClock();
+    public final SimClock clock = new Timeline().clock();
     final Map<String, ScramCredential> users = new HashMap<>();
     final Map<String, Token> tokens = new HashMap<>();
 

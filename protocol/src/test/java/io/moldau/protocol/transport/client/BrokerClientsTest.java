@@ -6,11 +6,11 @@ import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.LeakGuard;
-import io.moldau.protocol.transport.ManualTransport;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(LeakGuard.class)
 class BrokerClientsTest {
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("client");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("client");
     private final BrokerClients clients = new BrokerClients(
             new Dialer(
                     transport,

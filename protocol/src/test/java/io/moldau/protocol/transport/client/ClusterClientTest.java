@@ -14,11 +14,11 @@ import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.LeakGuard;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +32,9 @@ class ClusterClientTest {
 
     private static final TopicPartition T0 = new TopicPartition("t", 0);
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("client");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("client");
     private final FakeBroker one = new FakeBroker(transport);
     private final FakeBroker two = new FakeBroker(transport);
     private final List<String> events = new ArrayList<>();

@@ -21,7 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scripted broker on a {@link io.moldau.protocol.transport.ManualTransport}: a test sets the response for each API.
+ * A scripted broker on a {@link io.moldau.sim.network.SimTransport}: a test sets the response for each API.
  * It records all requests, and can leave them unanswered.
  */
 public final class FakeBroker {

@@ -6,13 +6,13 @@ import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.ConnectionRefusedException;
 import io.moldau.protocol.transport.LeakGuard;
-import io.moldau.protocol.transport.ManualTransport;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +24,9 @@ class ReconnectingChannelTest {
 
     private static final int BACKOFF_MS = 100;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("client");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("client");
     private final FakeBroker broker = new FakeBroker(transport);
     private final List<String> events = new ArrayList<>();
     private final Dialer dialer = new Dialer(

@@ -15,12 +15,12 @@ import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceResponse;
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.LeakGuard;
-import io.moldau.protocol.transport.ManualTransport;
 import io.moldau.protocol.transport.client.RpcFailure.Kind;
+import io.moldau.sim.network.SimTransport;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +33,9 @@ class RpcChannelTest {
     private static final int TIMEOUT_MS = 1000;
     private static final RpcOptions OPTIONS = new RpcOptions("test", 500, 700, 3, ConnectionOptions.defaults());
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualTransport transport = new ManualTransport(scheduler);
-    private final ManualLoop loop = scheduler.loop("client");
+    private final Timeline scheduler = new Timeline();
+    private final SimTransport transport = new SimTransport(scheduler);
+    private final SimLoop loop = scheduler.loop("client");
     private final List<String> events = new ArrayList<>();
     private final FakeBroker broker = new FakeBroker(transport);
 
@@ -196,7 +196,7 @@ class RpcChannelTest {
     void aRefusedConnectionEndsTheChannel() {
         broker.stop();
         open();
-        assertThat(events).hasSize(1).first().asString().startsWith("end connection refused");
+        assertThat(events).hasSize(1).first().asString().startsWith("end refused by localhost");
     }
 
     @Test

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.protocol.runtime.Loop;
-import io.moldau.protocol.runtime.ManualScheduler;
 import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.transport.LeakGuard;
+import io.moldau.sim.runtime.Timeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -27,7 +27,7 @@ class FrameDecoderTest {
 
     private static final int MAX = 100_000;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final Loop loop = scheduler.loop("connection");
     private final CountingBudget budget = new CountingBudget();
     private final List<byte[]> frames = new ArrayList<>();

@@ -1,15 +1,16 @@
-package io.moldau.protocol.runtime;
+package io.moldau.sim.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ManualSchedulerTest {
+class SteadyTimelineTest {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
+    private final Timeline scheduler = new Timeline();
     private final List<String> seen = new ArrayList<>();
 
     @Test
@@ -41,7 +42,7 @@ class ManualSchedulerTest {
 
     @Test
     void backgroundWorkAnswersOnTheLoop() {
-        ManualLoop a = scheduler.loop("a");
+        SimLoop a = scheduler.loop("a");
         scheduler.background().run(() -> "done", a, (value, error) -> seen.add(value + a.onLoop()));
         assertThat(seen).isEmpty();
         scheduler.runReady();

@@ -1,22 +1,24 @@
 package io.moldau.controller.store;
 
-import io.moldau.protocol.runtime.ManualLoop;
-import io.moldau.protocol.runtime.ManualScheduler;
+import io.moldau.sim.runtime.SimLoop;
+import io.moldau.sim.runtime.Timeline;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-class MemoryStoreTest extends MetadataStoreContract {
+class SteadyStoreTest extends MetadataStoreContract {
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final ManualLoop loop = scheduler.loop("store");
-    private final MemoryTree tree = new MemoryTree(scheduler.clock());
+    private final Timeline scheduler = new Timeline();
+    private final SimLoop loop = scheduler.loop("store");
+    private final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
     private final List<SessionEvent> events = new ArrayList<>();
-    private final MemoryStore store = started(events);
-    private final MemoryStore other = started(new ArrayList<>());
+    private final SimStore store = started(events);
+    private final SimStore other = started(new ArrayList<>());
 
-    private MemoryStore started(List<SessionEvent> seen) {
-        MemoryStore started = tree.connect(loop);
+    private SimStore started(List<SessionEvent> seen) {
+        SimStore started = zooKeeper.connect(loop);
         started.start(seen::add);
         scheduler.runReady();
         return started;
@@ -45,7 +47,7 @@ class MemoryStoreTest extends MetadataStoreContract {
     @Override
     protected void expireSession() {
         store.expire();
-        store.establish();
+        store.reconnect();
         scheduler.runReady();
     }
 
@@ -57,7 +59,7 @@ class MemoryStoreTest extends MetadataStoreContract {
     @Override
     protected void breakConnection() {
         store.suspend();
-        loop.schedule(1, store::resume);
+        loop.schedule(1, store::reconnect);
     }
 
     @Override
