@@ -52,7 +52,6 @@ public final class Request {
     private final WireReader body;
     private final int frameBytes;
 
-    private final RequestTimes times = new RequestTimes();
     private RequestQuotas quotas = RequestQuotas.NONE;
 
     /** A second metric name for this request, such as FetchFollower, or null. */
@@ -67,6 +66,14 @@ public final class Request {
     /** Turns an error into a response, or null if the API has none for it; set when the body has been read. */
     private Function<ApiException, @Nullable ApiMessage> failure = error -> null;
 
+    /** When each stage was reached, in nanoseconds of the broker's clock; 0 until then. */
+    private final long arrivedNs;
+
+    private long begunNs;
+    private long parkedNs;
+    private long completedNs;
+    private long sendingNs;
+
     Request(ClientConnection connection, RequestHeader header, WireReader body, ByteBuf frame) {
         this.connection = connection;
         this.loop = on(connection.loop());
@@ -74,7 +81,7 @@ public final class Request {
         this.body = body;
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
-        times.arrivedNs = connection.nowNs();
+        arrivedNs = connection.nowNs();
     }
 
     /** The header. */
@@ -182,15 +189,15 @@ public final class Request {
      * the connection's loop.
      */
     public void parked() {
-        if (outcome == null && times.parkedNs == 0) {
-            times.parkedNs = connection.nowNs();
+        if (outcome == null && parkedNs == 0) {
+            parkedNs = connection.nowNs();
             connection.metrics().of(header.apiKey()).addParked(1);
         }
     }
 
     /** The handler receives the request. A client must authenticate before it can use up the quota of a client id. */
     void begin(ConnectionThrottle throttle) {
-        times.begunNs = connection.nowNs();
+        begunNs = connection.nowNs();
         if (connection.authenticator().isAuthenticated()) {
             connection.details().onRequest(header);
             quotas = throttle.begin(identity().principal(), header, frameBytes);
@@ -199,7 +206,7 @@ public final class Request {
 
     /** All responses before this one are sent. */
     void sending() {
-        times.sendingNs = connection.nowNs();
+        sendingNs = connection.nowNs();
         if (outcome instanceof Outcome.Response response) {
             connection.metrics().countResponse(Parts.sizeInBytes(response.parts()));
         }
@@ -212,10 +219,28 @@ public final class Request {
         metrics.countRequest(frameBytes);
         Software software = connection.details().software();
         metrics.deprecated().count(header.apiKey(), header.apiVersion(), software);
-        times.recordIn(metrics.of(header.apiKey()), this, sentNs);
+        recordIn(metrics.of(header.apiKey()), sentNs);
         if (variant != null) {
-            times.recordIn(metrics.of(variant), this, sentNs);
+            recordIn(metrics.of(variant), sentNs);
         }
+    }
+
+    /** Counts the request, with how long each step took. */
+    private void recordIn(RequestMetrics metrics, long sentNs) {
+        metrics.countVersion(header.apiVersion());
+        metrics.record(RequestMetric.REQUEST_BYTES, frameBytes);
+        metrics.record(RequestMetric.THROTTLE_TIME, quotas.throttleTimeMs() * 1_000L);
+        long handledNs = parkedNs == 0 ? completedNs : parkedNs;
+        metrics.record(RequestMetric.TOTAL_TIME, micros(arrivedNs, sentNs));
+        metrics.record(RequestMetric.REQUEST_QUEUE_TIME, micros(arrivedNs, begunNs));
+        metrics.record(RequestMetric.LOCAL_TIME, micros(begunNs, handledNs));
+        metrics.record(RequestMetric.REMOTE_TIME, micros(handledNs, completedNs));
+        metrics.record(RequestMetric.RESPONSE_QUEUE_TIME, micros(completedNs, sendingNs));
+        metrics.record(RequestMetric.RESPONSE_SEND_TIME, micros(sendingNs, sentNs));
+    }
+
+    private static long micros(long fromNs, long toNs) {
+        return (toNs - fromNs) / 1_000;
     }
 
     /** Completes the request with a response in the request's version. */
@@ -382,8 +407,8 @@ public final class Request {
 
     void complete(Outcome result) {
         outcome = result;
-        times.completedNs = connection.nowNs();
-        if (times.parkedNs != 0) {
+        completedNs = connection.nowNs();
+        if (parkedNs != 0) {
             connection.metrics().of(header.apiKey()).addParked(-1);
         }
     }
