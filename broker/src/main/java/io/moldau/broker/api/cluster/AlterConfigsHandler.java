@@ -3,7 +3,6 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
-import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -11,11 +10,9 @@ import io.moldau.protocol.message.AlterConfigsRequest;
 import io.moldau.protocol.message.AlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.AlterConfigsResponse;
 import io.moldau.protocol.message.AlterConfigsResponse.AlterConfigsResourceResponse;
-import io.moldau.protocol.runtime.Gather;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** Replaces all settings of a topic or broker at once, for clients that cannot change single settings. */
@@ -47,32 +44,19 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
             Runnable requireAwaited,
             AlterConfigsRequest message,
             Consumer<AlterConfigsResponse> respond) {
-        Set<ConfigResource> duplicates = Duplicates.in(
-                message.resources().stream().map(AlterConfigsHandler::resource).toList());
-        Gather.<AlterConfigsResource, AlterConfigsResourceResponse>each(
-                changes.loop(),
+        changes.forEachAllowed(
+                access,
                 message.resources(),
-                (requested, done) -> {
-                    Optional<ApiException> denial = resource(requested)
-                            .denial(access, Permission.ALTER_TOPIC_CONFIGS, Permission.ALTER_CLUSTER_CONFIGS);
-                    if (denial.isPresent()) {
-                        done.accept(response(requested, denial));
-                    } else if (duplicates.contains(resource(requested))) {
-                        done.accept(response(
-                                requested,
-                                Optional.of(new ApiException(
-                                        ErrorCode.INVALID_REQUEST, "the request names this resource twice"))));
-                    } else {
-                        changes.change(
-                                resource(requested),
-                                (validator, before) -> {
-                                    requireAwaited.run();
-                                    return replacement(requested, validator);
-                                },
-                                message.validateOnly(),
-                                refusal -> done.accept(response(requested, refusal)));
-                    }
-                },
+                AlterConfigsHandler::resource,
+                (requested, done) -> changes.change(
+                        resource(requested),
+                        (validator, before) -> {
+                            requireAwaited.run();
+                            return replacement(requested, validator);
+                        },
+                        message.validateOnly(),
+                        done),
+                AlterConfigsHandler::response,
                 responses -> respond.accept(
                         AlterConfigsResponse.builder().responses(responses).build()));
     }

@@ -4,6 +4,8 @@ import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.network.authentication.SecurityChanges;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
@@ -12,15 +14,20 @@ import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.TransactionSize;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -76,6 +83,40 @@ public final class ConfigChanges {
     /** The loop on which the store answers. */
     public Loop loop() {
         return storeLoop;
+    }
+
+    /**
+     * Runs {@code change} for each resource of a request that the client may alter and names once; refuses the others.
+     *
+     * @param respond receives the results in the order of the request, on the store's loop
+     */
+    <T, R> void forEachAllowed(
+            Access access,
+            List<T> requested,
+            Function<T, ConfigResource> resourceOf,
+            BiConsumer<T, Consumer<Optional<ApiException>>> change,
+            BiFunction<T, Optional<ApiException>, R> result,
+            Consumer<List<R>> respond) {
+        Set<ConfigResource> duplicates =
+                Duplicates.in(requested.stream().map(resourceOf).toList());
+        Gather.<T, R>each(
+                storeLoop,
+                requested,
+                (each, done) -> {
+                    ConfigResource resource = resourceOf.apply(each);
+                    Consumer<Optional<ApiException>> answer = refusal -> done.accept(result.apply(each, refusal));
+                    Optional<ApiException> denial =
+                            resource.denial(access, Permission.ALTER_TOPIC_CONFIGS, Permission.ALTER_CLUSTER_CONFIGS);
+                    if (denial.isPresent()) {
+                        answer.accept(denial);
+                    } else if (duplicates.contains(resource)) {
+                        answer.accept(Optional.of(
+                                new ApiException(ErrorCode.INVALID_REQUEST, "the request names this resource twice")));
+                    } else {
+                        change.accept(each, answer);
+                    }
+                },
+                respond);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
-import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -11,11 +10,9 @@ import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
-import io.moldau.protocol.runtime.Gather;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** Changes single settings of topics and brokers, or levels of this broker's loggers, and leaves the others alone. */
@@ -49,24 +46,13 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
             Runnable requireAwaited,
             IncrementalAlterConfigsRequest message,
             Consumer<IncrementalAlterConfigsResponse> respond) {
-        Set<ConfigResource> duplicates = Duplicates.in(message.resources().stream()
-                .map(IncrementalAlterConfigsHandler::resource)
-                .toList());
-        Gather.<AlterConfigsResource, AlterConfigsResourceResponse>each(
-                changes.loop(),
+        changes.forEachAllowed(
+                access,
                 message.resources(),
+                IncrementalAlterConfigsHandler::resource,
                 (requested, done) -> {
-                    Optional<ApiException> denial = resource(requested)
-                            .denial(access, Permission.ALTER_TOPIC_CONFIGS, Permission.ALTER_CLUSTER_CONFIGS);
-                    if (denial.isPresent()) {
-                        done.accept(response(requested, denial));
-                    } else if (duplicates.contains(resource(requested))) {
-                        done.accept(response(
-                                requested,
-                                Optional.of(new ApiException(
-                                        ErrorCode.INVALID_REQUEST, "the request names this resource twice"))));
-                    } else if (requested.resourceType() == ConfigResource.BROKER_LOGGER) {
-                        done.accept(response(requested, alterLoggers(requested, message.validateOnly())));
+                    if (requested.resourceType() == ConfigResource.BROKER_LOGGER) {
+                        done.accept(alterLoggers(requested, message.validateOnly()));
                     } else {
                         changes.change(
                                 resource(requested),
@@ -75,9 +61,10 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
                                     return edit(requested, validator, before);
                                 },
                                 message.validateOnly(),
-                                refusal -> done.accept(response(requested, refusal)));
+                                done);
                     }
                 },
+                IncrementalAlterConfigsHandler::response,
                 responses -> respond.accept(IncrementalAlterConfigsResponse.builder()
                         .responses(responses)
                         .build()));
