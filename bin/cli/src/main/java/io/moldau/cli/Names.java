@@ -4,23 +4,21 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.TopicDescription;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Profiles;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.KeyTable;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
  * {@code moldau names}: prints the names of one kind of resource, one per line, for {@link Completion}. Omits names
  * with control characters.
  */
-final class Names implements Callable<Integer> {
+final class Names extends ClusterCommand {
 
     /** The kinds of resources whose names can be listed. */
     enum Kind {
@@ -45,15 +43,8 @@ final class Names implements Callable<Integer> {
     @Parameters(paramLabel = "<kind>")
     private Kind kind = Kind.TOPICS;
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
-
     Names(Console console, AdminFactory admins) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
     }
 
     @Override
@@ -75,7 +66,7 @@ final class Names implements Callable<Integer> {
                     .distinct()
                     .toList();
         }
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             return switch (kind) {
                 case GROUPS ->
                     Futures.await(admin.groups().list()).found().stream()

@@ -10,12 +10,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The lag of a group in the partitions in which it has committed offsets. */
 public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
@@ -58,24 +56,12 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
         Listing listing = new Listing("group", "state", "partitions", "lag", "lag_seconds");
         for (GroupLag lag : lags) {
             listing.row(
-                    lag.group().group(), lag.group().state(), lag.partitions().size(), lag.records(), lag.seconds());
+                    lag.group().group(),
+                    lag.group().state(),
+                    lag.partitions().size(),
+                    PartitionLag.sum(lag.partitions()),
+                    PartitionLag.maxSeconds(lag.partitions()).orElse(null));
         }
         return listing;
-    }
-
-    private long records() {
-        return partitions.stream()
-                .map(PartitionLag::lag)
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .sum();
-    }
-
-    private @Nullable Long seconds() {
-        return partitions.stream()
-                .map(PartitionLag::lagSeconds)
-                .filter(Objects::nonNull)
-                .max(Long::compare)
-                .orElse(null);
     }
 }

@@ -7,7 +7,6 @@ import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.relations.GroupRow;
 import io.moldau.protocol.relations.MemberRow;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,29 +24,48 @@ import org.jspecify.annotations.Nullable;
  * @param owners the member that each assigned partition belongs to
  */
 public record GroupReport(
-        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, String> owners) {
+        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners) {
 
     /** Asks for the lag of a group, as of {@code now}. */
     public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
+        return of(
+                admin,
+                group,
+                (all, committed) -> LogRange.of(admin.logs(), all)
+                        .map(range -> Futures.await(PartitionLag.of(admin.logs(), range, all, committed, now))));
+    }
+
+    /** Asks for the lag in records alone, which needs no permission to read them. */
+    public static GroupReport inRecords(Admin admin, GroupDescription group) {
+        return of(
+                admin,
+                group,
+                (all, committed) -> Futures.await(admin.logs().ends(all))
+                        .map(ends -> all.stream()
+                                .map(each -> PartitionLag.of(each, committed, ends))
+                                .toList()));
+    }
+
+    private static GroupReport of(
+            Admin admin,
+            GroupDescription group,
+            BiFunction<Set<TopicPartition>, Map<TopicPartition, Long>, PartialResult<List<PartitionLag>>> lags) {
         Map<TopicPartition, Long> committed =
                 Futures.await(admin.groups().committed(group.listing().group()));
-        Map<TopicPartition, String> owners = new HashMap<>();
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
         for (MemberDescription member : group.members()) {
-            member.assignment().forEach(partition -> owners.put(partition, member.memberId()));
+            member.assignment().forEach(partition -> owners.put(partition, member));
         }
         Set<TopicPartition> all = new TreeSet<>(committed.keySet());
         all.addAll(owners.keySet());
-        PartialResult<List<PartitionLag>> lags = LogRange.of(admin.logs(), all)
-                .map(range -> Futures.await(PartitionLag.of(admin.logs(), range, all, committed, now)));
-        return new GroupReport(group, lags, owners);
+        return new GroupReport(group, lags.apply(all, committed), owners);
     }
 
     /** One row for each group. */
     public static Listing list(List<GroupListing> groups) {
-        Stream<GroupRow> rows = groups.stream()
-                .map(each -> new GroupRow(
-                        each.group(), each.coordinator(), each.state(), each.protocolType(), null, null, null));
-        return Listing.of(GroupRow.VIEW, rows, "group_id as group", "state", "protocol_type", "broker as coordinator");
+        Listing listing = new Listing("group", "state", "protocol_type", "coordinator");
+        groups.forEach(each -> listing.row(each.group(), each.state(), each.protocolType(), each.coordinator()));
+        return listing;
     }
 
     /** One row for each member. */
@@ -76,6 +94,7 @@ public record GroupReport(
         Listing partitions = new Listing("topic", "partition", "committed", "end", "lag", "lag_seconds", "member");
         for (PartitionLag lag : lags.found()) {
             TopicPartition partition = lag.partition();
+            MemberDescription owner = owners.get(partition);
             partitions.row(
                     partition.topic(),
                     partition.partition(),
@@ -83,7 +102,7 @@ public record GroupReport(
                     lag.end(),
                     lag.lag(),
                     lag.lagSeconds(),
-                    owners.get(partition));
+                    owner == null ? null : owner.memberId());
         }
         return partitions;
     }

@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -51,18 +53,47 @@ public record PartitionLag(
         });
         return logs.timestampsAt(waiting)
                 .thenApply(writtenMs -> partitions.stream()
-                        .map(partition -> {
-                            Long offset = committed.get(partition);
-                            Long end = range.ends().get(partition);
-                            Long lag = lag(offset, end);
-                            return new PartitionLag(
-                                    partition, offset, end, lag, lagSeconds(lag, writtenMs.get(partition), now));
-                        })
+                        .map(partition -> of(partition, committed, range.ends()).withAge(writtenMs.get(partition), now))
                         .toList());
     }
 
-    private static @Nullable Long lag(@Nullable Long committed, @Nullable Long end) {
-        return committed == null || end == null ? null : Math.max(0, end - committed);
+    /** The lag in records alone. */
+    static PartitionLag of(
+            TopicPartition partition, Map<TopicPartition, Long> committed, Map<TopicPartition, Long> ends) {
+        Long offset = committed.get(partition);
+        Long end = ends.get(partition);
+        Long distance = distance(offset, end);
+        return new PartitionLag(partition, offset, end, distance == null ? null : (Long) Math.max(0, distance), null);
+    }
+
+    private PartitionLag withAge(@Nullable Long writtenMs, Instant now) {
+        return new PartitionLag(partition, committed, end, lag, lagSeconds(lag, writtenMs, now));
+    }
+
+    /** The lag as Kafka's tool shows it: negative if the committed offset is beyond the end. */
+    public @Nullable Long distance() {
+        return distance(committed, end);
+    }
+
+    private static @Nullable Long distance(@Nullable Long committed, @Nullable Long end) {
+        return committed == null || end == null ? null : (Long) (end - committed);
+    }
+
+    /** The sum of the known lags, in records. */
+    public static long sum(List<PartitionLag> lags) {
+        return lags.stream()
+                .map(PartitionLag::lag)
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    /** The largest known lag, in seconds. */
+    public static Optional<Long> maxSeconds(List<PartitionLag> lags) {
+        return lags.stream()
+                .map(PartitionLag::lagSeconds)
+                .filter(Objects::nonNull)
+                .max(Long::compare);
     }
 
     private static @Nullable Long lagSeconds(@Nullable Long lag, @Nullable Long writtenMs, Instant now) {

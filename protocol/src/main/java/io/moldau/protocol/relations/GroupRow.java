@@ -2,15 +2,15 @@ package io.moldau.protocol.relations;
 
 import org.jspecify.annotations.Nullable;
 
-/** One group; {@link #VIEW} explains the components. A listing of groups lacks the last three. */
+/** One group; {@link #VIEW} explains the components. */
 public record GroupRow(
         String group,
         int coordinator,
         String state,
         String protocolType,
         @Nullable String protocol,
-        @Nullable Integer generation,
-        @Nullable Integer members) {
+        int generation,
+        int members) {
     public static final View<GroupRow> VIEW = View.<GroupRow>named(
                     "groups", "A group that has members or committed offsets")
             .text("group_id", "The name of the group", GroupRow::group)

@@ -2,30 +2,23 @@ package io.moldau.cli.common;
 
 import io.moldau.admin.Admin;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
 
 /** The base of commands that send requests to a cluster: a client that lives as long as the command runs. */
-public abstract class AdminCommand implements Callable<Integer> {
+public abstract class AdminCommand extends ClusterCommand {
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
-
+    /** A command that writes to {@code console}. */
     protected AdminCommand(Console console, AdminFactory admins) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
     }
 
     @Override
     public final Integer call() {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             run(admin, console);
         }
         return 0;
     }
 
+    /** Does the work; the command fails by throwing, and else exits with 0. The client is closed afterwards. */
     protected abstract void run(Admin admin, Console console);
 }

@@ -7,6 +7,7 @@ public final class ExitHook implements AutoCloseable {
 
     private final Thread thread;
 
+    /** Runs {@code action} on a thread of this name if the process ends before {@link #close}. */
     public ExitHook(String name, Runnable action) {
         this.thread = new Thread(action, name);
         Runtime.getRuntime().addShutdownHook(thread);

@@ -19,6 +19,7 @@ public final class StandardOutput extends PrintStream {
 
     private final Target target;
 
+    /** Buffers the text for {@code file}, in UTF-8; the caller flushes. */
     public StandardOutput(OutputStream file) {
         this(new Target(file));
     }

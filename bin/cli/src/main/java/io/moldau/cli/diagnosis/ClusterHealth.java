@@ -1,7 +1,7 @@
 package io.moldau.cli.diagnosis;
 
 import io.moldau.admin.Admin;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
@@ -11,7 +11,6 @@ import io.moldau.report.Pause;
 import io.moldau.report.health.HealthReport;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Option;
             "Exit code: 0 healthy, 1 degraded (everything works, but a replica or a disk is missing),",
             "2 broken (partitions without a leader, refused writes, no controller) or unreachable."
         })
-public final class ClusterHealth implements Callable<Integer> {
+public final class ClusterHealth extends ClusterCommand {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -40,25 +39,19 @@ public final class ClusterHealth implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
     private final InstantSource clock;
     private final Pause pause;
 
     /** A command that writes to {@code console}, and pauses between two checks. */
     public ClusterHealth(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
         this.clock = clock;
         this.pause = pause;
     }
 
     @Override
     public Integer call() {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             HealthReport report = examine(admin);
             print(report);
             while ((watch || exitWhenHealthy)

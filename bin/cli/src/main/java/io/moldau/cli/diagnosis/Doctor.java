@@ -1,7 +1,7 @@
 package io.moldau.cli.diagnosis;
 
 import io.moldau.admin.Admin;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
@@ -12,28 +12,19 @@ import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.Pause;
 import io.moldau.report.health.Check;
-import io.moldau.report.health.DiskCheck;
-import io.moldau.report.health.EndpointCheck;
 import io.moldau.report.health.FactCollector;
 import io.moldau.report.health.Facts;
 import io.moldau.report.health.Finding;
-import io.moldau.report.health.GroupCheck;
-import io.moldau.report.health.HealthCheck;
-import io.moldau.report.health.MachineCheck;
 import io.moldau.report.health.MachineFacts;
-import io.moldau.report.health.QuorumCheck;
-import io.moldau.report.health.SetupCheck;
-import io.moldau.report.health.ZooKeeperCheck;
 import io.moldau.report.health.ZooKeeperFacts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,10 +36,7 @@ import picocli.CommandLine.Option;
             "or will go wrong, it says what it is, why it matters and what to do. It changes nothing.",
             "Exit code: 0 without findings, 1 with findings or if the cluster cannot be reached."
         })
-public final class Doctor implements Callable<Integer> {
-
-    /** Every rule: a new constant in one of these enums is all that a new check needs. */
-    public static final List<Check> CHECKS = checks();
+public final class Doctor extends ClusterCommand {
 
     @Mixin
     private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
@@ -59,48 +47,26 @@ public final class Doctor implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
     private final InstantSource clock;
     private final Pause pause;
 
     /** A command that writes to {@code console}; {@code clock} is compared with the clocks of the brokers. */
     public Doctor(Console console, AdminFactory admins, InstantSource clock, Pause pause) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
         this.clock = clock;
         this.pause = pause;
     }
 
-    private static List<Check> checks() {
-        List<Check> all = new ArrayList<>();
-        for (Check[] checks : new Check[][] {
-            HealthCheck.values(),
-            EndpointCheck.values(),
-            SetupCheck.values(),
-            DiskCheck.values(),
-            GroupCheck.values(),
-            ZooKeeperCheck.values(),
-            QuorumCheck.values(),
-            MachineCheck.values()
-        }) {
-            all.addAll(List.of(checks));
-        }
-        return List.copyOf(all);
-    }
-
     @Override
     public Integer call() {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             FactCollector collector = new FactCollector(admin, clock, pause);
-            Facts facts = collector.collectAll(isRemote(cluster.bootstrap(console)));
+            Facts facts = collector.collectAll(
+                    isRemote(Objects.requireNonNull(clientProperties().get("bootstrap.servers"))));
             ZkEnsemble ensemble = zooKeeper.ensemble();
             ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
-            List<Finding> findings = Check.examine(facts.with(nodes, machine), CHECKS);
+            List<Finding> findings = Check.examine(facts.with(nodes, machine), Check.all());
             collector.gaps().forEach(gap -> console.err().println("moldau: " + gap));
             print(facts, findings, collector.gaps());
             return findings.isEmpty() ? 0 : 1;

@@ -4,7 +4,9 @@ import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A table as Kafka's tools print it: each column has a minimum width, and grows with its values. */
@@ -34,6 +36,11 @@ final class Columns {
     /** The form of tables in which every column ends with a tab, and is as wide as its values. */
     static Columns tabbed(String... titles) {
         return new Columns(Arrays.stream(titles).mapToInt(String::length).toArray(), "", "\t", titles);
+    }
+
+    /** Values as Kafka's tools list them: separated by commas, without spaces. */
+    static String joined(Collection<?> values) {
+        return values.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /** Adds a row; null is printed as a dash. */

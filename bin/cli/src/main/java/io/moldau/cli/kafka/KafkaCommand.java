@@ -1,7 +1,7 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.admin.Admin;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
@@ -9,29 +9,20 @@ import io.moldau.config.file.ClientFile;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 
 /** The base of the tools that send requests to a cluster: as {@code AdminCommand}, with exit codes. */
-abstract class KafkaCommand implements Callable<Integer> {
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
+abstract class KafkaCommand extends ClusterCommand {
 
     KafkaCommand(Console console, AdminFactory admins) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
     }
 
     @Override
     public final Integer call() {
-        Map<String, String> properties = cluster.properties(console);
+        Map<String, String> properties = clientProperties();
         addTo(properties, console);
-        try (Admin admin = admins.apply(properties)) {
+        try (Admin admin = connect(properties)) {
             return run(admin, console);
         }
     }

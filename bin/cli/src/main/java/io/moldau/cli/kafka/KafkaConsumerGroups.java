@@ -12,15 +12,15 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.GroupReport;
+import io.moldau.report.PartitionLag;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -235,13 +235,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     }
 
     private static Columns offsets(Admin admin, GroupDescription group) {
-        String name = group.listing().group();
-        Map<TopicPartition, Long> committed = Futures.await(admin.groups().committed(name));
-        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-        group.members().forEach(member -> member.assignment().forEach(each -> owners.put(each, member)));
-        TreeSet<TopicPartition> all = new TreeSet<>(committed.keySet());
-        all.addAll(owners.keySet());
-        Map<TopicPartition, Long> ends = Futures.await(admin.logs().ends(all)).all();
+        GroupReport report = GroupReport.inRecords(admin, group);
         Columns columns = new Columns(
                 new int[] {15, 15, 10, 15, 15, 15, 15, 15, 0},
                 "GROUP",
@@ -253,17 +247,15 @@ public final class KafkaConsumerGroups extends KafkaCommand {
                 "CONSUMER-ID",
                 "HOST",
                 "CLIENT-ID");
-        for (TopicPartition each : all) {
-            Long offset = committed.get(each);
-            Long end = ends.get(each);
-            MemberDescription owner = owners.get(each);
+        for (PartitionLag lag : report.lags().all()) {
+            MemberDescription owner = report.owners().get(lag.partition());
             columns.row(
-                    name,
-                    each.topic(),
-                    each.partition(),
-                    offset,
-                    end,
-                    offset == null || end == null ? null : (Long) (end - offset),
+                    group.listing().group(),
+                    lag.partition().topic(),
+                    lag.partition().partition(),
+                    lag.committed(),
+                    lag.end(),
+                    lag.distance(),
                     owner == null ? null : owner.memberId(),
                     owner == null ? null : owner.host(),
                     owner == null ? null : owner.clientId());

@@ -1,5 +1,7 @@
 package io.moldau.cli.kafka;
 
+import static io.moldau.cli.kafka.Columns.joined;
+
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
@@ -11,7 +13,6 @@ import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -68,10 +69,10 @@ public final class KafkaLeaderElection extends KafkaCommand {
                 .toList();
         if (!elected.isEmpty()) {
             console.out()
-                    .println("Successfully completed leader election (" + type + ") for partitions " + names(elected));
+                    .println("Successfully completed leader election (" + type + ") for partitions " + joined(elected));
         }
         if (!unneeded.isEmpty() && !all) {
-            console.out().println("Valid replica already elected for partitions " + names(unneeded));
+            console.out().println("Valid replica already elected for partitions " + joined(unneeded));
         }
         refused.forEach((each, reason) -> {
             if (!isUnneeded(reason)) {
@@ -89,10 +90,6 @@ public final class KafkaLeaderElection extends KafkaCommand {
 
     private static boolean isUnneeded(@Nullable ApiException reason) {
         return reason != null && reason.error() == ErrorCode.ELECTION_NOT_NEEDED;
-    }
-
-    private static String names(List<TopicPartition> partitions) {
-        return partitions.stream().map(TopicPartition::toString).collect(Collectors.joining(", "));
     }
 
     private List<TopicPartition> wanted(Admin admin) {

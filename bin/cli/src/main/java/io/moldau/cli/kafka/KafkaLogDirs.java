@@ -1,5 +1,7 @@
 package io.moldau.cli.kafka;
 
+import static io.moldau.cli.kafka.Columns.joined;
+
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.Futures;
@@ -96,9 +98,5 @@ public final class KafkaLogDirs extends KafkaCommand {
         entry.put("error", directory.online() ? null : "KafkaStorageException");
         entry.put("logDir", directory.path());
         return entry;
-    }
-
-    private static String joined(Set<Integer> ids) {
-        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

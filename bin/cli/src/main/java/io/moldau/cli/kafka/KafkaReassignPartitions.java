@@ -1,5 +1,7 @@
 package io.moldau.cli.kafka;
 
+import static io.moldau.cli.kafka.Columns.joined;
+
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
@@ -107,9 +109,9 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         PrintStream out = console.out();
         if (action.list) {
             out.println(moving.isEmpty() ? "No partition reassignments found." : "Current partition reassignments:");
-            moving.forEach((partition, each) -> out.println(partition + ": replicas: " + ids(each.replicas()) + "."
-                    + (each.adding().isEmpty() ? "" : " adding: " + ids(each.adding()) + ".")
-                    + (each.removing().isEmpty() ? "" : " removing: " + ids(each.removing()) + ".")));
+            moving.forEach((partition, each) -> out.println(partition + ": replicas: " + joined(each.replicas()) + "."
+                    + (each.adding().isEmpty() ? "" : " adding: " + joined(each.adding()) + ".")
+                    + (each.removing().isEmpty() ? "" : " removing: " + joined(each.removing()) + ".")));
             return 0;
         }
         if (action.generate) {
@@ -137,7 +139,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             topics.removeAll(kept);
             out.println(
                     kept.isEmpty()
-                            ? "Clearing broker-level throttles on broker" + plural(brokers) + " " + ids(brokers)
+                            ? "Clearing broker-level throttles on broker" + plural(brokers) + " " + joined(brokers)
                             : "Keeping the broker-level throttles, and those of all replicas of "
                                     + String.join(",", kept) + ", which no reassignment has set");
             if (!topics.isEmpty()) {
@@ -195,7 +197,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         Map<TopicPartition, List<Integer>> unknown = new TreeMap<>(targets);
         unknown.keySet().removeAll(currentReplicas.keySet());
         if (!unknown.isEmpty()) {
-            throw refused("there is no partition " + names(unknown.keySet()), console.out());
+            throw refused("there is no partition " + joined(unknown.keySet()), console.out());
         }
         targets.forEach((partition, brokers) -> {
             Set<Integer> seen = new HashSet<>();
@@ -231,7 +233,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             throw new Failure("the controller refused " + refused.size() + " of " + targets.size() + " partitions");
         }
         out.println("Successfully started partition reassignment" + plural(targets.keySet()) + " for "
-                + names(targets.keySet()));
+                + joined(targets.keySet()));
     }
 
     private static void refuse(
@@ -264,7 +266,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                 out.println("Reassignment of partition " + partition + " is completed.");
             } else {
                 out.println("There is no active reassignment of partition " + partition + ", but replica set is "
-                        + ids(replicas) + " rather than " + ids(brokers) + ".");
+                        + joined(replicas) + " rather than " + joined(brokers) + ".");
             }
         });
         out.println();
@@ -285,9 +287,9 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                 Futures.await(admin.partitions().cancel(active));
         if (!refused.isEmpty()) {
             refused.forEach((partition, reason) -> out.println(partition + ": " + reason.getMessage()));
-            throw new Failure("the controller did not cancel " + names(refused.keySet()));
+            throw new Failure("the controller did not cancel " + joined(refused.keySet()));
         }
-        out.println("Successfully cancelled partition reassignment" + plural(active) + " for: " + names(active));
+        out.println("Successfully cancelled partition reassignment" + plural(active) + " for: " + joined(active));
     }
 
     private static Map<TopicPartition, List<Integer>> currentReplicas(ClusterDescription cluster) {
@@ -324,13 +326,5 @@ public final class KafkaReassignPartitions extends KafkaCommand {
 
     private static String plural(Collection<?> things) {
         return things.size() == 1 ? "" : "s";
-    }
-
-    private static String ids(Collection<Integer> brokers) {
-        return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
-    }
-
-    private static String names(Collection<TopicPartition> partitions) {
-        return partitions.stream().map(TopicPartition::toString).collect(Collectors.joining(","));
     }
 }

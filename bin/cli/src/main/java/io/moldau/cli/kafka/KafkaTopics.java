@@ -1,5 +1,7 @@
 package io.moldau.cli.kafka;
 
+import static io.moldau.cli.kafka.Columns.joined;
+
 import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
@@ -16,7 +18,6 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,15 +281,11 @@ public final class KafkaTopics extends KafkaCommand {
                         topic,
                         partition.partition(),
                         partition.isOffline() ? "none" : partition.leader(),
-                        ids(partition.replicas()),
-                        ids(partition.inSync()),
+                        joined(partition.replicas()),
+                        joined(partition.inSync()),
                         move == null
                                 ? ""
-                                : "\tAdding Replicas: " + ids(move.adding()) + "\tRemoving Replicas: "
-                                        + ids(move.removing()));
-    }
-
-    private static String ids(Collection<Integer> brokers) {
-        return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+                                : "\tAdding Replicas: " + joined(move.adding()) + "\tRemoving Replicas: "
+                                        + joined(move.removing()));
     }
 }

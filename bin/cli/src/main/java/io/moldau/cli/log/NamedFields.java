@@ -6,10 +6,8 @@ import io.moldau.cli.coordinator.ReadableRecord;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.record.LogRecord;
 import io.moldau.protocol.record.RecordBatch;
-import io.moldau.report.records.Header;
+import io.moldau.report.records.ConsumerReader;
 import io.moldau.report.records.RecordJson;
-import io.moldau.report.records.RecordReader.Incoming;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +46,7 @@ record NamedFields(String topic, BiConsumer<String, Map<String, @Nullable Object
     @Override
     public void record(RecordBatch batch, LogRecord record, @Nullable ControlRecord marker) {
         if (marker == null && !ReadableRecord.isIn(topic)) {
-            List<Header> headers = record.headers().stream()
-                    .map(header -> new Header(header.key(), bytes(header.value())))
-                    .toList();
-            Map<String, @Nullable Object> fields = RecordJson.fields(new Incoming(
-                    topic,
-                    0,
-                    record.offset(),
-                    record.timestamp(),
-                    bytes(record.key()),
-                    bytes(record.value()),
-                    headers));
+            Map<String, @Nullable Object> fields = RecordJson.fields(ConsumerReader.incoming(topic, 0, record));
             fields.keySet().removeAll(List.of("topic", "partition"));
             printer.accept("record", fields);
             return;
@@ -75,15 +63,6 @@ record NamedFields(String topic, BiConsumer<String, Map<String, @Nullable Object
             fields.put("content", readable.content());
         }
         printer.accept("record", fields);
-    }
-
-    private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {
-        if (buffer == null) {
-            return null;
-        }
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
-        return bytes;
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.moldau.cli.records;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
             "Prints the records of a topic, and waits for more unless --exit or --max says otherwise.",
             "With --group it reads the partitions that the group assigns to it, and commits what it has printed."
         })
-public final class Consume implements Callable<Integer> {
+public final class Consume extends ClusterCommand {
 
     @Parameters(paramLabel = "<topic>", arity = "1..*", description = "Topics to read; several only with --group")
     private List<String> topics = new ArrayList<>();
@@ -100,11 +99,6 @@ public final class Consume implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Console console;
-    private final AdminFactory admins;
     private final RecordReader.Factory readers;
     private final GroupReader.Factory groupReaders;
 
@@ -123,8 +117,7 @@ public final class Consume implements Callable<Integer> {
     /** A command that prints to {@code console}. */
     public Consume(
             Console console, AdminFactory admins, RecordReader.Factory readers, GroupReader.Factory groupReaders) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
         this.readers = readers;
         this.groupReaders = groupReaders;
     }
@@ -169,7 +162,7 @@ public final class Consume implements Callable<Integer> {
         }
         Pattern pattern = regex ? pattern() : null;
         if (pattern == null) {
-            try (Admin admin = admins.apply(consumerProperties())) {
+            try (Admin admin = connect(consumerProperties())) {
                 topics.forEach(topic -> TopicFinder.find(admin, topic));
             }
         }
@@ -204,7 +197,7 @@ public final class Consume implements Callable<Integer> {
     /** Uses the admin client, which fails at once when no broker answers; a consumer would keep trying. */
     private List<Integer> partitions(String topic) {
         List<Integer> all;
-        try (Admin admin = admins.apply(consumerProperties())) {
+        try (Admin admin = connect(consumerProperties())) {
             all = TopicFinder.find(admin, topic).partitions().stream()
                     .map(PartitionDescription::partition)
                     .toList();
@@ -218,7 +211,7 @@ public final class Consume implements Callable<Integer> {
     }
 
     private Map<String, String> consumerProperties() {
-        Map<String, String> all = cluster.properties(console);
+        Map<String, String> all = clientProperties();
         all.putIfAbsent("client.id", "moldau-consume");
         all.putAll(properties);
         return all;

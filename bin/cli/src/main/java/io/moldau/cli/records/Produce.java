@@ -2,7 +2,7 @@ package io.moldau.cli.records;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.ExitHook;
@@ -16,11 +16,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -31,7 +29,7 @@ import picocli.CommandLine.TypeConversionException;
             "Writes each line of standard input to a topic, and says at the end how many records were stored.",
             "To a person who types the lines it prints where each record is: topic-partition@offset."
         })
-public final class Produce implements Callable<Integer> {
+public final class Produce extends ClusterCommand {
 
     private static final int MAX_LINE_BYTES = 100 << 20;
 
@@ -90,9 +88,6 @@ public final class Produce implements Callable<Integer> {
             description = "Print failures only")
     private boolean quiet;
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
     /** Parses {@link Header}s. */
     static final class HeaderConverter implements ITypeConverter<Header> {
         @Override
@@ -105,14 +100,11 @@ public final class Produce implements Callable<Integer> {
         }
     }
 
-    private final Console console;
-    private final AdminFactory admins;
     private final RecordWriter.Factory writers;
 
     /** A command that writes the lines of {@code console} to a topic. */
     public Produce(Console console, AdminFactory admins, RecordWriter.Factory writers) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
         this.writers = writers;
     }
 
@@ -146,13 +138,13 @@ public final class Produce implements Callable<Integer> {
 
     /** A producer would keep trying to connect until the delivery timeout of every record. */
     private void checkConnection() {
-        try (Admin admin = admins.apply(producerProperties())) {
+        try (Admin admin = connect(producerProperties())) {
             Futures.await(admin.topics());
         }
     }
 
     private Map<String, String> producerProperties() {
-        Map<String, String> all = cluster.properties(console);
+        Map<String, String> all = clientProperties();
         all.putIfAbsent("client.id", "moldau-produce");
         all.putIfAbsent("max.block.ms", MAX_BLOCK_MS);
         if (acks != null) {

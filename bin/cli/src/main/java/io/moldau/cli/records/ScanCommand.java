@@ -3,7 +3,7 @@ package io.moldau.cli.records;
 import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.broker.maintenance.scan.ScanOption;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The base of {@code topic grep} and {@code topic count}: the options that choose the records to scan. */
-abstract class ScanCommand implements Callable<Integer> {
+abstract class ScanCommand extends ClusterCommand {
     /** For a time or an end offset in a request. */
     private static final long UNLIMITED = -1;
 
@@ -67,15 +66,8 @@ abstract class ScanCommand implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    final Console console;
-    private final AdminFactory admins;
-
     ScanCommand(Console console, AdminFactory admins) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
     }
 
     final String topic() {
@@ -113,7 +105,7 @@ abstract class ScanCommand implements Callable<Integer> {
                 .sinceMs(sinceMs)
                 .untilMs(untilMs);
         SortedMap<Integer, Long> counts = new TreeMap<>();
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             TopicDescription found = TopicFinder.find(admin, topic);
             new PartitionChoice(topic, only).of(found).forEach(each -> counts.put(each.partition(), 0L));
             request.topicId(found.id())

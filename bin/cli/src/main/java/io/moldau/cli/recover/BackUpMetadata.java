@@ -5,7 +5,7 @@ import io.moldau.admin.Futures;
 import io.moldau.broker.maintenance.recover.Reconciliation;
 import io.moldau.broker.maintenance.recover.RecoveryException;
 import io.moldau.broker.maintenance.recover.RecoveryFile;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "It holds secrets, so only its owner may read it. A running cluster gives it out on the",
             "inter-broker listener, to a client with a broker's permission."
         })
-public final class BackUpMetadata implements Callable<Integer> {
+public final class BackUpMetadata extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "<file>", description = "The file to write; replaces an earlier backup")
     private Path file = Path.of("");
@@ -49,19 +48,13 @@ public final class BackUpMetadata implements Callable<Integer> {
     private @Nullable Path properties;
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
     private BrokerOptions options = new BrokerOptions();
 
-    private final Console console;
-    private final AdminFactory admins;
     private final InstantSource clock;
 
     /** A command that writes to {@code console}. */
     public BackUpMetadata(Console console, AdminFactory admins, InstantSource clock) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
         this.clock = clock;
     }
 
@@ -102,7 +95,7 @@ public final class BackUpMetadata implements Callable<Integer> {
     }
 
     private Map<String, StoredNode> fromBroker() {
-        try (Admin admin = admins.apply(cluster.properties(console))) {
+        try (Admin admin = connect()) {
             return Futures.await(admin.metadataStore().nodes());
         } catch (ApiException e) {
             throw switch (e.error()) {

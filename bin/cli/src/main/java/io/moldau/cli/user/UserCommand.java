@@ -4,7 +4,7 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.UserAdmin;
 import io.moldau.admin.ZooKeeperUsers;
-import io.moldau.cli.common.ClusterOptions;
+import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
@@ -16,30 +16,23 @@ import io.moldau.protocol.security.ScramMechanism;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /** The base of the commands for users: connects to a broker, or to ZooKeeper. */
-abstract class UserCommand implements Callable<Integer> {
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+abstract class UserCommand extends ClusterCommand {
 
     @Mixin
     private ZooKeeperOptions zooKeeper = new ZooKeeperOptions();
 
-    private final Console console;
-    private final AdminFactory admins;
-
     UserCommand(Console console, AdminFactory admins) {
-        this.console = console;
-        this.admins = admins;
+        super(console, admins);
     }
 
     @Override
     public final Integer call() {
         ZkEnsemble ensemble = zooKeeper.ensemble();
         if (ensemble == null) {
-            try (Admin admin = admins.apply(cluster.properties(console))) {
+            try (Admin admin = connect()) {
                 run(admin.users(), console);
             }
         } else {

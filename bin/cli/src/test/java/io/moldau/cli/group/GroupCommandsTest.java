@@ -7,6 +7,7 @@ import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
+import io.moldau.cli.kafka.KafkaConsumerGroups;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -100,6 +101,20 @@ class GroupCommandsTest {
                         // a timestamp in the future: the group has lag, but the record is not late
                         "orders  1          0          1    1    0            m-1",
                         "orders  2          5          5    0    0            m-2");
+    }
+
+    @Test
+    void kafkasToolShowsANegativeLagForAnOffsetBeyondTheEnd() {
+        admin.groups.offsets("billing").putAll(Map.of(FIRST, 11L, THIRD, 7L));
+
+        assertThat(run(KafkaConsumerGroups::new, "--describe", "--group", "billing"))
+                .isZero();
+
+        assertThat(console.out().strip().lines().skip(1).map(line -> line.replaceAll(" +", " ")))
+                .containsExactly(
+                        "billing orders 0 11 14 3 m-1 /10.0.0.1 app",
+                        "billing orders 1 - 1 - m-1 /10.0.0.1 app",
+                        "billing orders 2 7 5 -2 m-2 /10.0.0.2 app");
     }
 
     @Test

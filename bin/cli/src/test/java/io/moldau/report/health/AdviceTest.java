@@ -5,7 +5,6 @@ import static io.moldau.report.health.DescribedCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.LogDirDescription;
-import io.moldau.cli.diagnosis.Doctor;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarm.Level;
 import io.moldau.report.health.Facts.LaggingReplica;
@@ -64,7 +63,7 @@ class AdviceTest {
     void aReplicaThatHasJoinedBetweenTheSamplesIsNotReported() {
         cluster.laggingReplicas.add(new LaggingReplica(ORDERS, 3, 0, 0, null));
 
-        assertThat(Check.examine(cluster.facts(), Doctor.CHECKS)).isEmpty();
+        assertThat(Check.examine(cluster.facts(), Check.all())).isEmpty();
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Failed;
 import io.moldau.admin.Probe.Reason;
 import io.moldau.cli.FakeMetadataStore;
-import io.moldau.cli.diagnosis.Doctor;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
@@ -383,7 +382,7 @@ class FaultsTest {
 
     @Test
     void aHealthyClusterHasNoFindings() {
-        assertThat(Check.examine(new DescribedCluster().facts(), Doctor.CHECKS)).isEmpty();
+        assertThat(Check.examine(new DescribedCluster().facts(), Check.all())).isEmpty();
     }
 
     @ParameterizedTest
@@ -392,7 +391,7 @@ class FaultsTest {
         DescribedCluster cluster = new DescribedCluster();
         fault.plant().accept(cluster);
 
-        List<Finding> findings = Check.examine(cluster.facts(), Doctor.CHECKS);
+        List<Finding> findings = Check.examine(cluster.facts(), Check.all());
 
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.check()).isEqualToIgnoringCase(fault.check().name());
@@ -403,7 +402,7 @@ class FaultsTest {
 
     @Test
     void everyCheckHasAFault() {
-        assertThat(faults().map(Fault::check)).containsAll(Doctor.CHECKS);
+        assertThat(faults().map(Fault::check)).containsAll(Check.all());
     }
 
     @AfterAll

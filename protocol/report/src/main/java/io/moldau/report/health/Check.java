@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One rule about a healthy cluster. Each rule is a constant of an enum that implements this interface. */
 public interface Check {
@@ -17,6 +18,21 @@ public interface Check {
 
     /** Adds a finding for each violation of the rule. */
     void examine(Facts facts, Findings findings);
+
+    /** Every rule: a new constant in one of these enums is all that a new check needs. */
+    static List<Check> all() {
+        return Stream.<Check[]>of(
+                        HealthCheck.values(),
+                        EndpointCheck.values(),
+                        SetupCheck.values(),
+                        DiskCheck.values(),
+                        GroupCheck.values(),
+                        ZooKeeperCheck.values(),
+                        QuorumCheck.values(),
+                        MachineCheck.values())
+                .flatMap(Stream::of)
+                .toList();
+    }
 
     /** Applies all of these rules; returns what they find, the worst first. */
     static List<Finding> examine(Facts facts, Collection<? extends Check> checks) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks disk space and retention. */
-public enum DiskCheck implements Check {
+enum DiskCheck implements Check {
     DISK_ALMOST_FULL {
         @Override
         public void examine(Facts facts, Findings findings) {

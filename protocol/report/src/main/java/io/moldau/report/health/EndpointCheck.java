@@ -11,7 +11,7 @@ import io.moldau.config.HostPort;
 import java.util.Set;
 
 /** Checks the addresses that brokers give to clients: {@code advertised.listeners}. */
-public enum EndpointCheck implements Check {
+enum EndpointCheck implements Check {
     WILDCARD_ADDRESS {
         @Override
         void examine(BrokerDescription broker, Facts facts, Findings findings) {

@@ -73,6 +73,7 @@ public final class FactCollector {
     private final Pause pause;
     private final List<String> gaps = new ArrayList<>();
 
+    /** Asks through {@code admin}, which the caller closes; {@code pause} separates two samples. The methods block. */
     public FactCollector(Admin admin, InstantSource clock, Pause pause) {
         this.admin = admin;
         this.clock = clock;

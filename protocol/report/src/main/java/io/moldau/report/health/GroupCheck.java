@@ -7,18 +7,13 @@ import io.moldau.report.PartitionLag;
 import io.moldau.report.Untrusted;
 import io.moldau.report.health.Facts.IdleGroup;
 import java.time.Duration;
-import java.util.Objects;
 
 /** Checks consumer groups without members. */
-public enum GroupCheck implements Check {
+enum GroupCheck implements Check {
     ABANDONED_GROUP {
         @Override
         void examine(IdleGroup group, Facts facts, Findings findings) {
-            long lag = group.lags().stream()
-                    .map(PartitionLag::lag)
-                    .filter(Objects::nonNull)
-                    .mapToLong(Long::longValue)
-                    .sum();
+            long lag = PartitionLag.sum(group.lags());
             if (group.grows() && waitingSeconds(group) > MAX_DOWNTIME.toSeconds()) {
                 findings.add(
                         DEGRADED,
@@ -82,12 +77,7 @@ public enum GroupCheck implements Check {
 
     /** The age of the oldest record that the group has not read. */
     private static long waitingSeconds(IdleGroup group) {
-        return group.lags().stream()
-                .map(PartitionLag::lagSeconds)
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .max()
-                .orElse(0);
+        return PartitionLag.maxSeconds(group.lags()).orElse(0L);
     }
 
     private static String text(long seconds) {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The reasons why a cluster is not healthy: something has failed. */
-public enum HealthCheck implements Check {
+enum HealthCheck implements Check {
     /** First, because an alarm names the cause where the other checks see effects. */
     ALARM {
         @Override

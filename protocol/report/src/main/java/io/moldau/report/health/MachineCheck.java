@@ -6,7 +6,7 @@ import static io.moldau.report.health.Severity.RISK;
 import io.moldau.report.health.MachineFacts.BrokerProcess;
 
 /** Checks the limits of the machine on which a broker runs. */
-public enum MachineCheck implements Check {
+enum MachineCheck implements Check {
     FILE_LIMIT {
         @Override
         void examine(BrokerProcess broker, MachineFacts machine, Findings findings) {

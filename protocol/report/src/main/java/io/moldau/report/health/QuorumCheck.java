@@ -3,7 +3,7 @@ package io.moldau.report.health;
 import io.moldau.admin.QuorumDescription;
 
 /** The reasons why the quorum of a cluster without ZooKeeper is not healthy. */
-public enum QuorumCheck implements Check {
+enum QuorumCheck implements Check {
     NO_QUORUM_LEADER {
         @Override
         public void examine(Facts facts, Findings findings) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Finds configurations of topics and brokers that work today, but not when a broker fails. */
-public enum SetupCheck implements Check {
+enum SetupCheck implements Check {
     SINGLE_REPLICA {
         @Override
         public void examine(Facts facts, Findings findings) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Finds nodes in ZooKeeper that contradict each other or the cluster. */
-public enum ZooKeeperCheck implements Check {
+enum ZooKeeperCheck implements Check {
     STRAY_PARTITION {
         @Override
         void examine(ZooKeeperFacts zooKeeper, Facts facts, Findings findings) {

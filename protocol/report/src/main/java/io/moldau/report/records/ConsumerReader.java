@@ -32,6 +32,7 @@ public final class ConsumerReader implements RecordReader {
         return new ConsumerReader(consumer(config), Duration.ofMillis(config.apiTimeoutMs()));
     }
 
+    /** A consumer whose keys and values are copies; the caller closes it. */
     public static Consumer<byte[], byte[]> consumer(ConsumerConfig config) {
         return Consumers.open(config, (topic, key) -> bytes(key), (topic, value) -> bytes(value));
     }
@@ -79,6 +80,7 @@ public final class ConsumerReader implements RecordReader {
         consumer.close();
     }
 
+    /** A consumed record, with copies of its headers. */
     public static Incoming incoming(ConsumerRecord<byte[], byte[]> record) {
         return new Incoming(
                 record.partition().topic(),
@@ -90,6 +92,7 @@ public final class ConsumerReader implements RecordReader {
                 record.headers().stream().map(ConsumerReader::header).toList());
     }
 
+    /** A copy of a record of a batch, which outlives the batch. */
     public static Incoming incoming(String topic, int partition, LogRecord record) {
         return new Incoming(
                 topic,
