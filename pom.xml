@@ -84,6 +84,9 @@
     <test.jvm>${light.jvm}</test.jvm>
     <!-- How many JVMs share the tests of a module: two where nothing else can be built meanwhile. -->
     <test.forks>1</test.forks>
+    <!-- What tests print goes to files in the directory of their reports. The terminal gets totals and failures. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
     <!-- Tests with this tag are long, timed or random; the profile "chaos" runs them, too. -->
     <tests.left.out>chaos</tests.left.out>
     <!-- Whether randomised tests take a new seed in each build. -->
@@ -261,6 +264,8 @@
             </environmentVariables>
             <systemPropertyVariables>
               <seed.random>${seed.random}</seed.random>
+              <!-- For BuildProgress. -->
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
               <!-- LeakGuard tracks every buffer of its class. A random sample from another class would fail it by chance. -->
               <io.netty.leakDetection.level>disabled</io.netty.leakDetection.level>
               <sim.seeds>${sim.seeds}</sim.seeds>
@@ -305,7 +310,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Bound to no phase: .ci/run checks the format of everything at once, before it builds. -->
+        <!-- Bound to no phase: .ci/run checks the format of everything at once, beside the build. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -315,10 +320,10 @@
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
+            <!-- It also removes unused imports. -->
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>
@@ -329,35 +334,57 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway, which take longer than the compiler itself. -->
-      <id>ci</id>
+      <!-- Two lines for each module that has code, in place of the fifty that .mvn/jvm.config turns off. -->
+      <id>progress</id>
+      <activation>
+        <file><exists>${basedir}/src</exists></file>
+      </activation>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compiled</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/.mvn/progress</executable>
+                  <commandlineArgs>compiled ${project.artifactId}</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>tested</id>
+                <phase>test</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/.mvn/progress</executable>
+                  <commandlineArgs>tested ${project.artifactId}</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- The tests that -Dtest names print to the terminal, stack traces included. -->
+      <id>named-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone and NullAway, which take several times as long as the compiler. -->
+      <id>ci</id>
+      <modules>
+        <module>.ci/analysis</module>
+      </modules>
     </profile>
     <profile>
       <!-- Nothing but simulated clusters, on one seed after the other, for as long as is said. -->
@@ -365,6 +392,7 @@
       <properties>
         <test>SimulationTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <sim.minutes>60</sim.minutes>
         <sim.from>1000000</sim.from>
         <test.jvm>-XX:+UseSerialGC</test.jvm>
@@ -409,6 +437,15 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution><id>default-test</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- These would download the dependencies of the tests. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution><id>compiled</id><phase>none</phase></execution>
+              <execution><id>tested</id><phase>none</phase></execution>
             </executions>
           </plugin>
         </plugins>

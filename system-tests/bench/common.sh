@@ -3,7 +3,7 @@
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 [ -f target/test.classpath ] || (cd .. && mvn -q -B -pl system-tests -am -DskipTests \
-  test-compile dependency:build-classpath -Dmdep.outputFile=target/test.classpath -DincludeScope=test)
+  test-compile dependency:build-classpath -Dmdep.outputFile=target/test.classpath -DincludeScope=test >&2)
 classpath="target/test-classes:$(cat target/test.classpath)"
 jvm_options=(-Xmx1g)
 

@@ -16,6 +16,7 @@ public final class TestSeed {
         }
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("-Dseed=" + seed);
+        BuildProgress.onNewSeed(seed);
         return seed;
     }
 }
