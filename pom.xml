@@ -319,6 +319,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>bench/src/**/*.java</include>
             </includes>
             <!-- It also removes unused imports. -->
             <palantirJavaFormat>

@@ -51,6 +51,20 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The benchmarks start brokers with the tests' classes. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>benchmarks</id>
+            <goals><goal>add-test-source</goal></goals>
+            <configuration>
+              <sources><source>bench/src</source></sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -2,10 +2,10 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.bench.CpuTime;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.CpuTime;
 import io.moldau.process.ZooKeeperView;
 import java.io.IOException;
 import java.nio.file.Files;

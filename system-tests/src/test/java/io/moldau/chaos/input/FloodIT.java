@@ -3,9 +3,9 @@ package io.moldau.chaos.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
+import io.moldau.process.ResidentMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,9 +2,9 @@ package io.moldau.chaos.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.JavaProcess;
+import io.moldau.process.ResidentMemory;
 import io.moldau.protocol.runtime.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.moldau.chaos.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.bench.ResidentMemory;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.ResidentMemory;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
 import java.io.IOException;

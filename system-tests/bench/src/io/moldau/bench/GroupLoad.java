@@ -4,6 +4,7 @@ import io.moldau.chaos.group.LightGroups;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.CpuTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,7 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
+import io.moldau.process.CpuTime;
 import io.moldau.process.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.moldau.bench;
 
 import io.moldau.process.Cluster;
+import io.moldau.process.CpuTime;
 import io.moldau.process.MoldauCommand;
 import java.io.IOException;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.moldau.bench;
 
+import io.moldau.process.CpuTime;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

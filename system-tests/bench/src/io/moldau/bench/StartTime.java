@@ -1,6 +1,7 @@
 package io.moldau.bench;
 
 import io.moldau.process.BrokerFixture;
+import io.moldau.process.CpuTime;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;

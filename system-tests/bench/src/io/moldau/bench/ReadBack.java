@@ -1,5 +1,6 @@
 package io.moldau.bench;
 
+import io.moldau.process.CpuTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.moldau.bench;
+package io.moldau.process;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.moldau.bench;
+package io.moldau.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public final class CpuTime {
     private CpuTime() {}
 
     /** Seconds that a JVM has used so far, without its compiler threads. */
-    static double secondsWithoutCompilers(long pid) throws IOException {
+    public static double secondsWithoutCompilers(long pid) throws IOException {
         long nanos = 0;
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads.toList()) {

@@ -1,8 +1,10 @@
 package io.moldau.bench;
 
 import io.moldau.bench.ThreeBrokers.Mode;
+import io.moldau.process.CpuTime;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
+import io.moldau.process.ResidentMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -3,6 +3,7 @@ package io.moldau.bench;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.CpuTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
+import io.moldau.process.CpuTime;
 import io.moldau.process.NativeCommand;
 import java.io.IOException;
 import java.util.List;
