@@ -2,8 +2,8 @@
 # Sourced by the benchmarks that start brokers. Changes to the module's directory and finds the tests' class path.
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-[ -f target/test.classpath ] || (cd .. && mvn -q -B -pl system-tests -am -DskipTests \
-  test-compile dependency:build-classpath -Dmdep.outputFile=target/test.classpath -DincludeScope=test >&2)
+[ target/test.classpath -nt ../pom.xml ] || (cd .. && mvn -q -B -pl system-tests -am -DskipTests \
+  test-compile dependency:build-classpath -Dmdep.outputFile=target/test.classpath -Dmdep.regenerateFile -DincludeScope=test >&2)
 classpath="target/test-classes:$(cat target/test.classpath)"
 jvm_options=(-Xmx1g)
 
