@@ -69,7 +69,7 @@ public final class Broker {
         this.replication = new ReplicationGraph(context, security.listeners().interBroker());
         Partitions partitions = replication.partitions();
         this.logs = new LogGraph(context, feed, store, partitions);
-        this.control = new ControlPlane(context, logs.replicas(), storeMetrics);
+        this.control = new ControlPlane(context, partitions, logs.replicas(), storeMetrics);
         replication.reportTo(control);
         this.relations = new RelationGraph(context);
         TransactionGraph transactions = new TransactionGraph(context, partitions, control);
@@ -173,7 +173,7 @@ public final class Broker {
      * @param wasMember whether the log directories named this cluster before this start
      */
     CompletableFuture<Broker> open(boolean wasMember) {
-        context.configs().applyTo(logs.replicas(), logs.store(), replication.quotas(), server);
+        context.configs().applyTo(partitions(), logs.store(), replication.quotas(), server);
         context.configs().applyTo(control.controller());
         return logs.open(wasMember).thenCompose(lostWrites -> listen().thenCompose(bound -> join(lostWrites)));
     }

@@ -5,7 +5,7 @@ import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.SocketServer;
-import io.moldau.broker.partition.Replicas;
+import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.quota.ReplicationQuotas;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.PasswordEncoder;
@@ -66,7 +66,7 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
     }
 
     /** Applies the current settings, and each later change, to replicas, logs, quotas and connections. */
-    void applyTo(Replicas replicas, LogStore logs, ReplicationQuotas quotas, SocketServer server) {
+    void applyTo(Partitions partitions, LogStore logs, ReplicationQuotas quotas, SocketServer server) {
         stored.listen(server.quotas());
         broker.listen(config -> {
             quotas.limitTo(config.throttle());
@@ -76,12 +76,12 @@ record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs to
         topics.listen(new TopicConfigs.Listener() {
             @Override
             public void onTopic(String topic, TopicConfig config) {
-                replicas.configure(topic, config);
+                partitions.configure(topic, config);
             }
 
             @Override
             public void onAllTopics() {
-                replicas.configure(topics::of);
+                partitions.configure(topics::of);
             }
         });
     }

@@ -33,6 +33,7 @@ import io.moldau.broker.metrics.ClusterMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.partition.IsrChanges;
+import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ControlConfig;
@@ -70,7 +71,7 @@ final class ControlPlane implements Part {
 
     private final BrokerContext broker;
     private final StoreMetrics storeMetrics;
-    private final Replicas replicas;
+    private final Partitions partitions;
     private final ControllerRequests controllerRequests;
     private final NetworkChannel otherBrokers;
     private final Controller controller;
@@ -82,7 +83,7 @@ final class ControlPlane implements Part {
     private final AllocateProducerIdsHandler allocateProducerIds;
     private final ControlledShutdownHandler controlledShutdown;
 
-    ControlPlane(BrokerContext broker, Replicas replicas, StoreMetrics storeMetrics) {
+    ControlPlane(BrokerContext broker, Partitions partitions, Replicas replicas, StoreMetrics storeMetrics) {
         int id = broker.id();
         BrokerConfig config = broker.config();
         BrokerPorts ports = broker.ports();
@@ -91,7 +92,7 @@ final class ControlPlane implements Part {
         String listener = broker.listener();
         this.broker = broker;
         this.storeMetrics = storeMetrics;
-        this.replicas = replicas;
+        this.partitions = partitions;
         this.controllerRequests = new ControllerRequests(id, ports.controllerLoop(), ports.store(), metadata, replicas);
         this.otherBrokers = new NetworkChannel(dialer, listener);
         this.controller = new Controller(new ControllerContext(
@@ -224,7 +225,7 @@ final class ControlPlane implements Part {
             ControlledShutdown.Retries retries = new ControlledShutdown.Retries(
                     control.shutdownAttempts(), control.shutdownBackoffMs(), STOP_TIMEOUT_MS);
             new ControlledShutdown(
-                            broker.id(), metadata::brokerEpoch, controllerChannel, replicas, broker.loop(), retries)
+                            broker.id(), metadata::brokerEpoch, controllerChannel, partitions, broker.loop(), retries)
                     .begin(done);
         } else {
             done.run();

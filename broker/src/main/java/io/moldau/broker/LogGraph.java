@@ -134,7 +134,7 @@ final class LogGraph implements Part {
                     }
                     replicas.adopt();
                     // Settings that changed while the logs were being opened were not applied to them.
-                    replicas.configure(topics::of);
+                    partitions.configure(topics::of);
                     return witness.compare(wasMember).thenApply(differs -> differs || report.mayHaveLostWrites());
                 });
     }
@@ -151,7 +151,7 @@ final class LogGraph implements Part {
             LOG.error("{}: the broker starts without it", failure.message());
         } else if (hasOnlineDirectory()) {
             LOG.error("{}: other brokers take over its partitions, as far as they have replicas", failure.message());
-            replicas.leaveFailedDirs();
+            partitions.leaveFailedDirs();
             notifier.onFailure();
         } else {
             ports.exit().accept(failure.message() + ": no log directory is left");

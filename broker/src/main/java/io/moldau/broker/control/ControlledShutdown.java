@@ -1,6 +1,6 @@
 package io.moldau.broker.control;
 
-import io.moldau.broker.partition.Replicas;
+import io.moldau.broker.partition.Partitions;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ControlledShutdownRequest;
@@ -30,7 +30,7 @@ public final class ControlledShutdown {
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final ControllerChannel controller;
-    private final Replicas replicas;
+    private final Partitions partitions;
     private final Loop loop;
     private final Retries retries;
 
@@ -48,13 +48,13 @@ public final class ControlledShutdown {
             int brokerId,
             LongSupplier brokerEpoch,
             ControllerChannel controller,
-            Replicas replicas,
+            Partitions partitions,
             Loop loop,
             Retries retries) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.controller = controller;
-        this.replicas = replicas;
+        this.partitions = partitions;
         this.loop = loop;
         this.retries = retries;
     }
@@ -65,7 +65,7 @@ public final class ControlledShutdown {
     }
 
     private void attempt(int left, Runnable done) {
-        replicas.handOver(HAND_OVER_MS, () -> sendRequest(left, done));
+        partitions.handOver(HAND_OVER_MS, loop, () -> sendRequest(left, done));
     }
 
     private void sendRequest(int left, Runnable done) {
@@ -79,7 +79,7 @@ public final class ControlledShutdown {
                 done.run();
                 return;
             }
-            replicas.keepLeading();
+            partitions.keepLeading();
             if (left > 1) {
                 loop.schedule(retries.backoffMs(), () -> attempt(left - 1, done));
             } else {

@@ -1,9 +1,12 @@
 package io.moldau.broker.partition;
 
+import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -92,5 +95,48 @@ public final class Partitions {
             }
         }
         return false;
+    }
+
+    /**
+     * Prepares every partition that this broker leads for another leader: when {@code done} runs, every in-sync replica
+     * has all acknowledged records, or {@code timeoutMs} have passed.
+     *
+     * @param done runs on {@code loop}
+     */
+    public void handOver(int timeoutMs, Loop loop, Runnable done) {
+        Gather.each(
+                loop,
+                shards,
+                (PartitionShard shard, Consumer<Boolean> ready) ->
+                        shard.loop().execute(() -> shard.handOver(timeoutMs, () -> ready.accept(true))),
+                all -> done.run());
+    }
+
+    /** Accepts all records again in the partitions that no other broker has taken over. */
+    public void keepLeading() {
+        onEachShard(shard -> shard.partitions().forEach(Partition::keepLeading));
+    }
+
+    /** Stops replicating to log directories that failed. */
+    public void leaveFailedDirs() {
+        onEachShard(PartitionShard::leaveFailedDirs);
+    }
+
+    /** Applies a topic's changed configuration. */
+    public void configure(String topic, TopicConfig config) {
+        onEachShard(shard -> shard.configure(topic, config));
+    }
+
+    /**
+     * Applies changed configurations of all topics.
+     *
+     * @param configs returns the configuration of a topic; called on the partitions' loops
+     */
+    public void configure(Function<String, TopicConfig> configs) {
+        onEachShard(shard -> shard.configure(configs));
+    }
+
+    private void onEachShard(Consumer<PartitionShard> action) {
+        shards.forEach(shard -> shard.loop().execute(() -> action.accept(shard)));
     }
 }

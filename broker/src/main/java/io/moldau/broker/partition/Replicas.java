@@ -187,30 +187,6 @@ public final class Replicas {
     }
 
     /**
-     * Prepares every partition that this broker leads for another leader: when {@code done} runs, every in-sync replica
-     * has all acknowledged records, or {@code timeoutMs} have passed.
-     *
-     * @param done runs on this loop
-     */
-    public void handOver(int timeoutMs, Runnable done) {
-        Gather.each(
-                loop,
-                partitions.shards(),
-                (PartitionShard shard, Consumer<Boolean> ready) ->
-                        shard.loop().execute(() -> shard.handOver(timeoutMs, () -> ready.accept(true))),
-                all -> done.run());
-    }
-
-    /** Accepts all records again in the partitions that no other broker has taken over. */
-    public void keepLeading() {
-        onEachShard(shard -> shard.partitions().forEach(Partition::keepLeading));
-    }
-
-    private void onEachShard(Consumer<PartitionShard> action) {
-        partitions.shards().forEach(shard -> shard.loop().execute(() -> action.accept(shard)));
-    }
-
-    /**
      * Removes every partition, for a clean shutdown: nothing replicates, leads or waits any more, and the logs may be
      * closed.
      *
@@ -227,25 +203,6 @@ public final class Replicas {
                     gone.accept(shard);
                 }),
                 (List<PartitionShard> all) -> done.run());
-    }
-
-    /** Stops replicating to log directories that failed. */
-    public void leaveFailedDirs() {
-        onEachShard(PartitionShard::leaveFailedDirs);
-    }
-
-    /** Applies a topic's changed configuration. */
-    public void configure(String topic, TopicConfig config) {
-        onEachShard(shard -> shard.configure(topic, config));
-    }
-
-    /**
-     * Applies changed configurations of all topics.
-     *
-     * @param configs returns the configuration of a topic; called on the partitions' loops
-     */
-    public void configure(Function<String, TopicConfig> configs) {
-        onEachShard(shard -> shard.configure(configs));
     }
 
     /**

@@ -507,7 +507,7 @@ class LeaderStateTest {
 
     private void throttle(String replicas) {
         fixture.with("leader.replication.throttled.replicas", replicas);
-        fixture.controllerLoop.call(() -> fixture.replicas().configure("topic", fixture.topicConfig()));
+        fixture.controllerLoop.call(() -> fixture.partitions().configure("topic", fixture.topicConfig()));
         fixture.scheduler.runReady();
     }
 

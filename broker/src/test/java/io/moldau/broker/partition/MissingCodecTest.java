@@ -88,7 +88,7 @@ class MissingCodecTest {
                     .isInstanceOf(ApiException.class)
                     .hasMessageContaining(codec);
 
-            fixture.replicas()
+            fixture.partitions()
                     .configure(
                             ZERO.topic(),
                             fixture.with("compression.type", codec).topicConfig());

@@ -136,7 +136,8 @@ class PartitionTest {
 
     private boolean[] handOver() {
         boolean[] ready = new boolean[1];
-        fixture.controllerLoop.execute(() -> fixture.replicas().handOver(TIMEOUT_MS, () -> ready[0] = true));
+        fixture.controllerLoop.execute(
+                () -> fixture.partitions().handOver(TIMEOUT_MS, fixture.controllerLoop, () -> ready[0] = true));
         fixture.scheduler.runReady();
         return ready;
     }
@@ -157,7 +158,7 @@ class PartitionTest {
         fixture.fetchAs(OTHER, ZERO, 3, 0);
         assertThat(one(all).error()).isEqualTo(ErrorCode.NONE);
 
-        fixture.replicas().keepLeading();
+        fixture.partitions().keepLeading();
         fixture.scheduler.runReady();
         assertThat(append(Batches.of(1, nowMs()), 1).error()).isEqualTo(ErrorCode.NONE);
     }
@@ -259,7 +260,7 @@ class PartitionTest {
         assertThat(fixture.find(ZERO).highWatermark()).isZero();
 
         fixture.with("min.insync.replicas", 1);
-        fixture.replicas().configure(ZERO.topic(), fixture.topicConfig());
+        fixture.partitions().configure(ZERO.topic(), fixture.topicConfig());
         fixture.scheduler.runReady();
         assertThat(fixture.find(ZERO).highWatermark()).isOne();
         assertThat(append(Batches.of(1, nowMs()), ALL).error()).isEqualTo(ErrorCode.NONE);
@@ -525,7 +526,7 @@ class PartitionTest {
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.error()).isEqualTo(ErrorCode.POLICY_VIOLATION));
         fixture.with("cleanup.policy", "compact,delete");
-        fixture.replicas().configure(ZERO.topic(), fixture.topicConfig());
+        fixture.partitions().configure(ZERO.topic(), fixture.topicConfig());
         fixture.scheduler.runReady();
         assertThat(deleteBefore(0)).isZero();
     }

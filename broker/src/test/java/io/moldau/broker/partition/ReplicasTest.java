@@ -258,7 +258,7 @@ class ReplicasTest {
         fixture.lead(ONE);
         fixture.disk.fail("write", new IOException("broken"));
         fixture.append(ONE, Batches.of(1, 1), 1, 0);
-        fixture.controllerLoop.execute(fixture.replicas()::leaveFailedDirs);
+        fixture.controllerLoop.execute(fixture.partitions()::leaveFailedDirs);
         fixture.scheduler.runReady();
         assertThat(fixture.fetchers.orders).isEmpty();
         assertThat(fixture.find(ONE).role()).isInstanceOf(Role.Leader.class);
