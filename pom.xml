@@ -67,6 +67,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
     <kafka.version>3.9.2</kafka.version>
 
@@ -76,6 +77,8 @@
 
     <!-- What Chronicle Bytes and Netty's direct buffers need; the launcher's jar manifest carries the same. -->
     <jvm.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
+    <!-- When the libraries get their jars of sources and Javadoc. -->
+    <library.jars.phase>package</library.jars.phase>
     <test.heap>512m</test.heap>
     <!-- Libraries such as H2 and the JDK translate messages that tests compare. -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
@@ -184,6 +187,16 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
+        <exclusions>
+          <!-- Curator's Guava serves it. -->
+          <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+          <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency>
@@ -217,7 +230,7 @@
 
   <!-- Every module is written, checked for nulls and tested with the same few tools. -->
   <dependencies>
-    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
@@ -275,6 +288,36 @@
               <sim.minutes>${sim.minutes}</sim.minutes>
             </systemPropertyVariables>
           </configuration>
+        </plugin>
+        <plugin>
+          <!-- A library names this plug-in and the next one to get their jars. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.4.0</version>
+          <executions>
+            <execution><id>sources</id><phase>${library.jars.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <!-- In sourceFileIncludes name whole packages: on a part of one, Javadoc 17 fails at a type nested in a record. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <quiet>true</quiet>
+            <notimestamp>true</notimestamp>
+            <doclint>none</doclint>
+            <use>false</use>
+            <bottom>Moldau ${project.version}</bottom>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOptions>
+              <option>-J-XX:+UseSerialGC</option>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+            </additionalJOptions>
+          </configuration>
+          <executions>
+            <execution><id>javadoc</id><phase>${library.jars.phase}</phase><goals><goal>jar</goal></goals></execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -416,6 +459,7 @@
       <properties>
         <skipTests>true</skipTests>
         <enforcer.skip>true</enforcer.skip>
+        <library.jars.phase>none</library.jars.phase>
       </properties>
       <build>
         <plugins>

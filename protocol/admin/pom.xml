@@ -13,8 +13,15 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId></dependency>
-    <!-- For ZooKeeperUsers, and the types of a backup and a migration. -->
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId></dependency>
+    <!-- For ZooKeeperUsers alone. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-controller</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

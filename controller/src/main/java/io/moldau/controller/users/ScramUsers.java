@@ -47,16 +47,6 @@ public final class ScramUsers {
         this.onStored = onStored;
     }
 
-    /** Throws an {@link ApiException} unless a new credential may have this many iterations. */
-    public static void checkIterations(int iterations) {
-        if (iterations < ScramMechanism.MIN_ITERATIONS || iterations > ScramMechanism.MAX_ITERATIONS) {
-            throw new ApiException(
-                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
-                    "a credential needs " + ScramMechanism.MIN_ITERATIONS + " to " + ScramMechanism.MAX_ITERATIONS
-                            + " iterations");
-        }
-    }
-
     /**
      * Reads the iterations of each credential, by user. Reads the store, so that a change through another broker shows
      * at once.

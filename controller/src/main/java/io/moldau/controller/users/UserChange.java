@@ -42,7 +42,7 @@ record UserChange(String user, List<ScramCredentialUpsertion> upsertions, List<S
         List<ScramMechanism> named = new ArrayList<>();
         for (ScramCredentialUpsertion each : upsertions) {
             named.add(mechanism(each.mechanism()));
-            ScramUsers.checkIterations(each.iterations());
+            ScramMechanism.checkIterations(each.iterations());
             require(user.length() <= MAX_LENGTH, "the name of a user has at most " + MAX_LENGTH + " characters");
             require(
                     each.salt().length > 0 && each.salt().length <= MAX_LENGTH,

@@ -4,7 +4,6 @@ import io.moldau.admin.MetadataAdmin.MigrationStep;
 import io.moldau.admin.QuorumDescription.Replica;
 import io.moldau.config.HostPort;
 import io.moldau.controller.migration.StoreKind;
-import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -99,7 +98,9 @@ final class ClusterMetadataStore implements MetadataAdmin {
                 .thenApply(answer -> {
                     ResponseErrors.check(answer.errorCode(), answer.errorMessage());
                     NavigableMap<String, StoredNode> nodes = new TreeMap<>();
-                    answer.nodes().forEach(node -> nodes.put(node.path(), StoreTree.node(node.data(), node.version())));
+                    answer.nodes()
+                            .forEach(node ->
+                                    nodes.put(node.path(), new StoredNode(node.data(), node.version(), 0, 0, 0)));
                     return nodes;
                 });
     }

@@ -1,6 +1,5 @@
 package io.moldau.admin;
 
-import io.moldau.controller.policy.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;

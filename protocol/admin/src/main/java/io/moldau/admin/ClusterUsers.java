@@ -1,6 +1,5 @@
 package io.moldau.admin;
 
-import io.moldau.controller.users.ScramUsers;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AlterUserScramCredentialsRequest;
@@ -83,7 +82,7 @@ final class ClusterUsers implements UserAdmin {
             throw new ApiException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "the password is empty");
         }
         // The broker checks this too, but only after this process has computed all iterations.
-        ScramUsers.checkIterations(password.iterations());
+        ScramMechanism.checkIterations(password.iterations());
         // Kafka's salt format, which brokers also fake for unknown users: any other format would reveal who exists.
         byte[] salt =
                 new BigInteger(SALT_BITS, RANDOM).toString(Character.MAX_RADIX).getBytes(StandardCharsets.UTF_8);

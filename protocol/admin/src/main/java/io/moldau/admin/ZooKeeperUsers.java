@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@link UserAdmin} directly in ZooKeeper, without a broker: the first user has to exist before any client can
- * authenticate.
+ * authenticate. Unlike the rest of this package, it needs {@code io.moldau:moldau-controller} on the class path.
  */
 public final class ZooKeeperUsers implements UserAdmin, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperUsers.class);

@@ -1,6 +1,9 @@
 /**
  * Record batches of format v2, as in frames and segments: flyweights over buffers that are never copied to the heap,
  * iterators and builders for clients, and the compression codecs. Brokers usually read headers only.
+ *
+ * <p>API of the client libraries: {@code RecordHeader}, {@code TimestampType}.
+ * The other classes are internal and may change.
  */
 @NullMarked
 package io.moldau.protocol.record;

@@ -2,6 +2,8 @@ package io.moldau.protocol.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -40,6 +42,15 @@ public enum ScramMechanism {
     /** The mechanism with that {@link #id}. */
     public static Optional<ScramMechanism> withId(byte id) {
         return Arrays.stream(values()).filter(mechanism -> mechanism.id == id).findFirst();
+    }
+
+    /** Throws an {@link ApiException} unless a new credential may have this many iterations. */
+    public static void checkIterations(int iterations) {
+        if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
+            throw new ApiException(
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                    "a credential needs " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations");
+        }
     }
 
     /** The number in requests (KIP-554). */

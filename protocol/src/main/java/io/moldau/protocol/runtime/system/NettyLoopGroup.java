@@ -44,7 +44,16 @@ public final class NettyLoopGroup implements AutoCloseable {
      * @param faults receives every exception that a task throws
      */
     public NettyLoopGroup(String name, int count, FaultHandler faults) {
-        this(name, count, faults, Epoll.isAvailable());
+        this(name, count, faults, hasEpoll());
+    }
+
+    /** The client libraries do not depend on Netty's epoll transport; a program may add it. */
+    private static boolean hasEpoll() {
+        try {
+            return Epoll.isAvailable();
+        } catch (NoClassDefFoundError e) {
+            return false;
+        }
     }
 
     NettyLoopGroup(String name, int count, FaultHandler faults, boolean epoll) {

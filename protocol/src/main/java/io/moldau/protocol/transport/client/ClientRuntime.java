@@ -14,6 +14,7 @@ import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ public record ClientRuntime(
                 loops.loops().get(0),
                 SystemClock.INSTANCE,
                 new NettyTransport(loops, resolver),
-                RandomGenerator.getDefault(),
+                new SplittableRandom(), // Java 17 has no default generator for an isolated class loader
                 security,
                 () -> {
                     loops.close();

@@ -1,6 +1,6 @@
 package io.moldau.controller.migration;
 
-/** The two kinds of metadata store. */
+/** The two kinds of metadata store. It is in the protocol's module, so that the admin client needs no controller. */
 public enum StoreKind {
     ZOOKEEPER("ZooKeeper"),
     QUORUM("the quorum");

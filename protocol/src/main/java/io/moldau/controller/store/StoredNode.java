@@ -1,7 +1,7 @@
 package io.moldau.controller.store;
 
 /**
- * A node as read.
+ * A node as read. It is in the protocol's module, so that the admin client needs no controller.
  *
  * @param data never null; empty when the node has none. Shared: must not be changed
  * @param version of the data; 0 after creation, one more with each write
