@@ -2,7 +2,6 @@ package io.moldau.consumer;
 
 import io.moldau.config.ConsumerConfig;
 import io.moldau.consumer.fetch.Fetcher;
-import io.moldau.consumer.fetch.OffsetAndTimestamp;
 import io.moldau.consumer.fetch.StartPosition;
 import io.moldau.consumer.group.OffsetAndMetadata;
 import io.moldau.consumer.group.TopicSelection;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When {@link #poll} throws because of one partition, later polls continue with the others. The failed one is read
  * again after a seek. If every partition has failed, each poll throws.
  */
-public final class Consumer<K, V> implements AutoCloseable {
+public final class Consumer<K, V> implements AutoCloseable, OffsetsByTime.Source {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -269,9 +268,9 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @param timestampsMs milliseconds since the epoch, at least 0
      * @return without the partitions that have no such record
      */
-    public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(
-            Map<TopicPartition, Long> timestampsMs, Duration timeout) {
-        return threadGuard.call(() -> queries.byTime(timestampsMs, timeout));
+    @Override
+    public OffsetsByTime offsetsForTimes(Map<TopicPartition, Long> timestampsMs, Duration timeout) {
+        return threadGuard.call(() -> new OffsetsByTime(queries.byTime(timestampsMs, timeout)));
     }
 
     /** The partitions of a topic; none if it does not exist. */

@@ -8,10 +8,14 @@ import io.moldau.protocol.metrics.ClientMetrics;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.ClientSecurity;
+import io.moldau.protocol.security.system.SystemSecurity;
+import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.client.ClusterClient;
 import java.lang.management.ManagementFactory;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +51,25 @@ public final class Consumers {
             Deserializer<? extends K> keys,
             Deserializer<? extends V> values) {
         return on(runtime, metrics(runtime, config), config, keys, values, new BackgroundEvents(runtime.clock()));
+    }
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated pass a {@link ClientRuntime}
+     */
+    @Deprecated(since = "0.3.0")
+    public static <K, V> Consumer<K, V> on(
+            Loop loop,
+            Clock clock,
+            Transport transport,
+            RandomGenerator random,
+            ConsumerConfig config,
+            Deserializer<? extends K> keys,
+            Deserializer<? extends V> values,
+            Runnable onClosed) {
+        ClientSecurity security = SystemSecurity.INSTANCE.ofClient(config.client(), "consumer");
+        return on(new ClientRuntime(loop, clock, transport, random, security, onClosed), config, keys, values);
     }
 
     private static ClientMetrics metrics(ClientRuntime runtime, ConsumerConfig config) {

@@ -13,6 +13,8 @@
  * both threads change. Each partition therefore has
  * two states, the next offset to return and the next offset to fetch. A generation number, which every seek increments,
  * shows which events belong to the current position.
+ *
+ * <p>Every public class here is API: later versions keep it.
  */
 @NullMarked
 package io.moldau.consumer;

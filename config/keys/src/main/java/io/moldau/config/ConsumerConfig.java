@@ -46,6 +46,45 @@ public record ConsumerConfig(
     }
 
     /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated use {@link #of}
+     */
+    @Deprecated(since = "0.3.0")
+    public ConsumerConfig(
+            ClientConfig client,
+            OffsetReset offsetReset,
+            boolean readCommitted,
+            boolean checkCrcs,
+            boolean autoCreateTopics,
+            String rack,
+            @Nullable ConsumerGroupConfig group,
+            int fetchMinBytes,
+            int fetchMaxBytes,
+            int fetchMaxWaitMs,
+            int maxPartitionFetchBytes,
+            int maxPollRecords,
+            int apiTimeoutMs,
+            List<String> warnings) {
+        this(
+                client,
+                offsetReset,
+                readCommitted,
+                checkCrcs,
+                autoCreateTopics,
+                rack,
+                group,
+                fetchMinBytes,
+                fetchMaxBytes,
+                fetchMaxWaitMs,
+                maxPartitionFetchBytes,
+                maxPollRecords,
+                Settings.of(KeyTable.consumer(), Map.of()).getInt("moldau.max.decompressed.bytes"),
+                apiTimeoutMs,
+                warnings);
+    }
+
+    /**
      * Reads and validates a consumer's properties.
      *
      * @throws ConfigException with every problem, if there is any

@@ -22,7 +22,18 @@ public interface Assignor {
      *
      * @param last the member's last assignment; null when it never had one
      */
+    @SuppressWarnings("deprecation")
     default @Nullable ByteBuffer userData(@Nullable OwnedPartitions last) {
+        return userData((Held) last);
+    }
+
+    /**
+     * The method of version 0.1.0; {@link #userData(OwnedPartitions)} calls it unless it is overridden.
+     *
+     * @deprecated call and override {@link #userData(OwnedPartitions)}
+     */
+    @Deprecated(since = "0.3.0")
+    default @Nullable ByteBuffer userData(@Nullable Held last) {
         return null;
     }
 

@@ -35,6 +35,12 @@ final class CooperativeStickyAssignor implements Assignor {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
+    public ByteBuffer userData(@Nullable Held last) {
+        return userData(last == null ? null : last.toOwned());
+    }
+
+    @Override
     public Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members) {
         Map<String, List<TopicPartition>> assignment =
                 StickyAssignment.of(partitionCounts, members, CooperativeStickyAssignor::ownedPartitions);

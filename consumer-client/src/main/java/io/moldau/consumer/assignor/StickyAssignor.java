@@ -23,6 +23,12 @@ final class StickyAssignor implements Assignor {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
+    public @Nullable ByteBuffer userData(@Nullable Held last) {
+        return userData(last == null ? null : last.toOwned());
+    }
+
+    @Override
     public Map<String, List<TopicPartition>> assign(Map<String, Integer> partitionCounts, List<Member> members) {
         return StickyAssignment.of(
                 partitionCounts,

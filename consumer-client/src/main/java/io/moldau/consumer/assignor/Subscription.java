@@ -12,8 +12,24 @@ import org.jspecify.annotations.Nullable;
  *     revoked all
  * @param userData of the assignor, read only; null for none
  */
+@SuppressWarnings("deprecation")
 public record Subscription(
-        Set<String> topics, OwnedPartitions owned, @Nullable ByteBuffer userData) {
+        Set<String> topics, OwnedPartitions owned, @Nullable ByteBuffer userData) implements Held.Source {
+
+    /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated pass {@link OwnedPartitions}
+     */
+    @Deprecated(since = "0.3.0")
+    public Subscription(Set<String> topics, Held owned, @Nullable ByteBuffer userData) {
+        this(topics, owned.toOwned(), userData);
+    }
+
+    @Override
+    public OwnedPartitions owned() {
+        return owned;
+    }
 
     /** A member that never had an assignment. */
     public static Subscription to(String... topics) {

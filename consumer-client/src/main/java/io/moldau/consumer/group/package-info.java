@@ -4,6 +4,9 @@
  * io.moldau.consumer.group.ConsumerGroup} is the way in. The package waits for the user's thread in one case only:
  * before the member joins again, that thread revokes the partitions that others may get. It is notified by {@link
  * io.moldau.consumer.group.GroupEvent}s.
+ *
+ * <p>Only {@link io.moldau.consumer.group.OffsetAndMetadata} and {@link io.moldau.consumer.group.GroupFailure} are API.
+ * The other classes are internal and may change.
  */
 @NullMarked
 package io.moldau.consumer.group;

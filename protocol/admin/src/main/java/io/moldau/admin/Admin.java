@@ -1,6 +1,8 @@
 package io.moldau.admin;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -87,6 +89,46 @@ public interface Admin extends AutoCloseable {
 
     /** Connections to single brokers; usable until this client is closed. */
     ProbeAdmin probes();
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated use {@link #addPartitions(String, int, List)}
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletableFuture<Void> addPartitions(String topic, int total) {
+        return addPartitions(topic, total, List.of());
+    }
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated use {@link ConfigAdmin#describe(ConfigResource)}
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletableFuture<List<ConfigValue>> topicConfig(String topic) {
+        return configs().describe(ConfigResource.topic(topic));
+    }
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated use {@link ConfigAdmin#minInSyncReplicas}
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletableFuture<Map<String, Integer>> minInSyncReplicas(List<String> topics) {
+        return configs().minInSyncReplicas(topics);
+    }
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated use {@link ConfigAdmin#alter}
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletableFuture<Void> alterTopicConfig(String topic, Map<String, String> set, Set<String> unset) {
+        return configs().alter(ConfigResource.topic(topic), set, unset);
+    }
 
     /** Cancels requests in flight and closes the connections. */
     @Override

@@ -22,6 +22,34 @@ public record ConfigValue(
         boolean sensitive,
         List<Synonym> layers) {
 
+    /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated pass the source
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be one more dependency
+    public ConfigValue(String name, @Nullable String value, boolean overridden) {
+        this(
+                name,
+                value,
+                overridden ? ConfigSource.DYNAMIC_TOPIC_CONFIG : ConfigSource.DEFAULT_CONFIG,
+                false,
+                false,
+                List.of());
+    }
+
+    /**
+     * The method of version 0.1.0.
+     *
+     * @deprecated use {@link #isSetByTopic}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be one more dependency
+    public boolean overridden() {
+        return isSetByTopic();
+    }
+
     /** Whether the topic itself sets it. */
     public boolean isSetByTopic() {
         return source == ConfigSource.DYNAMIC_TOPIC_CONFIG;

@@ -17,4 +17,15 @@ public record GroupListing(String group, String state, String protocolType, Stri
 
     /** The state of a group that does not exist. */
     public static final String DEAD = "Dead";
+
+    /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated pass the type
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be one more dependency
+    public GroupListing(String group, String state, String protocolType, int coordinator) {
+        this(group, state, protocolType, "", coordinator);
+    }
 }

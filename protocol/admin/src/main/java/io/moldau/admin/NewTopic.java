@@ -19,4 +19,17 @@ public record NewTopic(
         short replicationFactor,
         List<List<Integer>> assignment,
         Map<String, String> config,
-        boolean validateOnly) {}
+        boolean validateOnly) {
+
+    /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated pass an empty assignment
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be one more dependency
+    public NewTopic(
+            String name, int partitions, short replicationFactor, Map<String, String> config, boolean validateOnly) {
+        this(name, partitions, replicationFactor, List.of(), config, validateOnly);
+    }
+}
