@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All records that have been sent to the producer and are not completed yet, by topic and partition; on the producer's
@@ -18,6 +19,7 @@ import java.util.random.RandomGenerator;
 final class Accumulator {
 
     private final ProducerConfig config;
+    private final @Nullable Partitioner partitioner;
     private final BatchBuffers buffers;
     private final Cluster cluster;
     private final MemoryBudget budget;
@@ -28,8 +30,14 @@ final class Accumulator {
     private final Set<PartitionQueue> active = new LinkedHashSet<>();
 
     Accumulator(
-            ProducerConfig config, BatchBuffers buffers, Cluster cluster, MemoryBudget budget, RandomGenerator random) {
+            ProducerConfig config,
+            @Nullable Partitioner partitioner,
+            BatchBuffers buffers,
+            Cluster cluster,
+            MemoryBudget budget,
+            RandomGenerator random) {
         this.config = config;
+        this.partitioner = partitioner;
         this.buffers = buffers;
         this.cluster = cluster;
         this.budget = budget;
@@ -132,8 +140,8 @@ final class Accumulator {
     }
 
     private TopicRecords newTopic(String topic) {
-        Partitioner partitioner = new Partitioner(random, config.batchBytes(), config.ignoreKeys());
-        return new TopicRecords(topic, cluster, partitioner, budget, this::newQueue, active::add);
+        BuiltInPartitioner builtIn = new BuiltInPartitioner(random, config.batchBytes(), config.ignoreKeys());
+        return new TopicRecords(topic, cluster, partitioner, builtIn, budget, this::newQueue, active::add);
     }
 
     private PartitionQueue newQueue(TopicPartition partition) {

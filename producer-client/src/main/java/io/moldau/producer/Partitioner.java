@@ -1,52 +1,29 @@
 package io.moldau.producer;
 
-import java.nio.ByteBuffer;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the partitions of one topic's records; owned by the producer's loop. A key always maps to the same partition,
- * as long as the number of partitions does not change. Records without a key go to one partition until it has received
- * about one batch of bytes, then to another at random (KIP-480, KIP-794): batches are fuller, and every partition gets
- * the same share of bytes.
+ * Chooses the partition of each record that names none. Pass one to {@link Producers#open(io.moldau.config.ProducerConfig,
+ * Serializer, Serializer, Partitioner)}, or set {@code partitioner.class} to a public class with a public constructor
+ * without parameters.
+ *
+ * <p>A producer calls its partitioner on its loop only, so the partitioner needs no locks and must not block. A record
+ * that waits for metadata may be passed more than once.
  */
-final class Partitioner {
-    private static final int NONE = -1;
+@FunctionalInterface
+public interface Partitioner {
 
-    private final RandomGenerator random;
-    private final int stickyBytes;
-    private final boolean ignoreKeys;
-    private int sticky = NONE;
-    private long bytesSinceChange;
-
-    Partitioner(RandomGenerator random, int stickyBytes, boolean ignoreKeys) {
-        this.random = random;
-        this.stickyBytes = stickyBytes;
-        this.ignoreKeys = ignoreKeys;
-    }
+    /** The result that leaves the choice to the producer: as if there were no partitioner of the program's. */
+    int BUILT_IN = Integer.MIN_VALUE;
 
     /**
-     * @param partitions the number of partitions of the topic, at least 1
-     * @param available those with a leader, preferred for records without a key, which then need not wait
+     * Chooses a partition. If this method throws or returns another number, the record fails with {@link
+     * ProduceException.Reason#SERIALIZATION}.
+     *
+     * @param key serialized, null for none; must not be changed
+     * @param value serialized, null for none; must not be changed
+     * @param partitions how many the topic has, at least 1
+     * @return from 0 to {@code partitions - 1}, or {@link #BUILT_IN}
      */
-    int choose(@Nullable ByteBuffer key, int recordBytes, int partitions, Supplier<int[]> available) {
-        if (key != null && !ignoreKeys) {
-            return (Murmur2.hash(key) & Integer.MAX_VALUE) % partitions;
-        }
-        if (sticky == NONE || sticky >= partitions || bytesSinceChange >= stickyBytes) {
-            sticky = another(partitions, available.get());
-            bytesSinceChange = 0;
-        }
-        bytesSinceChange += recordBytes;
-        return sticky;
-    }
-
-    private int another(int partitions, int[] available) {
-        if (available.length == 0) {
-            return random.nextInt(partitions);
-        }
-        int index = random.nextInt(available.length);
-        return available[index] == sticky ? available[(index + 1) % available.length] : available[index];
-    }
+    int partition(String topic, byte @Nullable [] key, byte @Nullable [] value, int partitions);
 }

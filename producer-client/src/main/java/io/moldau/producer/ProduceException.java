@@ -16,7 +16,7 @@ public final class ProduceException extends RuntimeException {
         NO_METADATA,
         /** No result within {@code delivery.timeout.ms}. The record may have been written nevertheless. */
         TIMED_OUT,
-        /** The serializer threw. */
+        /** A serializer threw, or the {@link Partitioner} threw or chose a partition that does not exist. */
         SERIALIZATION,
         /** The broker returned an error that is not retriable, or {@code retries} are exhausted. */
         REFUSED,

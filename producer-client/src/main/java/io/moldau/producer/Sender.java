@@ -45,6 +45,7 @@ final class Sender implements Transactions.Records {
     private boolean ended;
 
     /**
+     * @param partitioner the program's; null for none
      * @param cluster closed with this sender
      * @param coordinator of the producer's transactions; null without a transactional id
      * @param random used on the loop only; the caller must not use it afterwards
@@ -52,6 +53,7 @@ final class Sender implements Transactions.Records {
      */
     Sender(
             ProducerConfig config,
+            @Nullable Partitioner partitioner,
             Cluster cluster,
             @Nullable TransactionCoordinator coordinator,
             MemoryBudget budget,
@@ -68,7 +70,7 @@ final class Sender implements Transactions.Records {
         this.clock = clock;
         this.loop = loop;
         BatchBuffers buffers = new BatchBuffers(compression, config.batchBytes(), config.bufferBytes());
-        this.accumulator = new Accumulator(config, buffers, cluster, budget, random);
+        this.accumulator = new Accumulator(config, partitioner, buffers, cluster, budget, random);
         this.ids = new ProducerIds(cluster, loop, backoffMs, this::run, this::onNoProducerId);
         this.outcomes =
                 new BatchOutcomes(config, compression, cluster, ids, codecs, buffers, metrics, clock, backoffMs);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one topic that have no result yet; on the producer's loop. A record waits here until the topic's
@@ -19,7 +20,8 @@ import java.util.function.Predicate;
 final class TopicRecords {
     private final String topic;
     private final Cluster cluster;
-    private final Partitioner partitioner;
+    private final @Nullable Partitioner partitioner;
+    private final BuiltInPartitioner builtIn;
     private final MemoryBudget budget;
     private final Function<TopicPartition, PartitionQueue> newQueue;
     private final Consumer<PartitionQueue> onActive;
@@ -33,13 +35,15 @@ final class TopicRecords {
     TopicRecords(
             String topic,
             Cluster cluster,
-            Partitioner partitioner,
+            @Nullable Partitioner partitioner,
+            BuiltInPartitioner builtIn,
             MemoryBudget budget,
             Function<TopicPartition, PartitionQueue> newQueue,
             Consumer<PartitionQueue> onActive) {
         this.topic = topic;
         this.cluster = cluster;
         this.partitioner = partitioner;
+        this.builtIn = builtIn;
         this.budget = budget;
         this.newQueue = newQueue;
         this.onActive = onActive;
@@ -91,10 +95,17 @@ final class TopicRecords {
 
     /**
      * Queues the record for its partition, unless that does not exist or an earlier record may wait for the same one.
+     * Returns whether the record need not wait: it is queued, or its partitioner has failed.
      */
     private boolean place(PendingRecord record) {
         int partitions = cluster.partitionCount(topic);
-        int partition = partitionOf(record, partitions);
+        int partition;
+        try {
+            partition = partitionOf(record, partitions);
+        } catch (ProduceException e) {
+            record.fail(budget, e);
+            return true;
+        }
         if (partitions > 0 && partition >= partitions) {
             cluster.refresh(topic);
         }
@@ -119,13 +130,33 @@ final class TopicRecords {
         if (requested != null) {
             return requested;
         }
-        return partitions == 0
-                ? 0
-                : partitioner.choose(
+        if (partitions == 0) {
+            return 0;
+        }
+        int chosen = partitioner == null ? Partitioner.BUILT_IN : ask(partitioner, record, partitions);
+        return chosen != Partitioner.BUILT_IN
+                ? chosen
+                : builtIn.choose(
                         record.keyBuffer(),
                         record.delivery().reservedUnits() * MemoryBudget.UNIT_BYTES,
                         partitions,
                         () -> withLeader(partitions));
+    }
+
+    private int ask(Partitioner own, PendingRecord record, int partitions) {
+        int chosen;
+        try {
+            chosen = own.partition(topic, record.key(), record.value(), partitions);
+        } catch (Throwable e) {
+            throw new ProduceException(
+                    ProduceException.Reason.SERIALIZATION, "the partitioner failed for topic " + topic, null, e);
+        }
+        if (chosen != Partitioner.BUILT_IN && (chosen < 0 || chosen >= partitions)) {
+            throw ProduceException.of(
+                    ProduceException.Reason.SERIALIZATION,
+                    "the partitioner chose " + chosen + ", but topic " + topic + " has " + partitions + " partitions");
+        }
+        return chosen;
     }
 
     private int[] withLeader(int partitions) {

@@ -4,6 +4,8 @@
  * only two objects: the {@code RecordQueue}, through which records reach the loop, and the {@code MemoryBudget}, the
  * only place where a caller may have to wait. The {@code Sender} sees brokers through the interface {@code Cluster}, so
  * that tests can simulate every network failure.
+ *
+ * <p>Every public class here is API: later versions keep it.
  */
 @NullMarked
 package io.moldau.producer;

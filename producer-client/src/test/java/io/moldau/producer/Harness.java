@@ -37,6 +37,7 @@ final class Harness {
         budget = new MemoryBudget(config.bufferBytes());
         sender = new Sender(
                 config,
+                PartitionerClass.of(config),
                 cluster,
                 config.transactionalId() == null ? null : coordinator,
                 budget,

@@ -20,14 +20,14 @@ class PartitionerTest {
             random.nextBytes(key);
             assertThat(Murmur2.hash(ByteBuffer.wrap(key))).isEqualTo(Utils.murmur2(key));
             int expected = Utils.toPositive(Utils.murmur2(key)) % 7;
-            assertThat(new Partitioner(random, 100, false).choose(ByteBuffer.wrap(key), 1, 7, () -> ALL))
+            assertThat(new BuiltInPartitioner(random, 100, false).choose(ByteBuffer.wrap(key), 1, 7, () -> ALL))
                     .isEqualTo(expected);
         }
     }
 
     @Test
     void sticksUntilABatchIsFull() {
-        Partitioner partitioner = new Partitioner(new Random(1), 100, false);
+        BuiltInPartitioner partitioner = new BuiltInPartitioner(new Random(1), 100, false);
         int first = partitioner.choose(null, 40, 10, () -> ALL);
         assertThat(partitioner.choose(null, 40, 10, () -> ALL)).isEqualTo(first);
         assertThat(partitioner.choose(null, 40, 10, () -> ALL)).isEqualTo(first);
@@ -36,13 +36,13 @@ class PartitionerTest {
 
     @Test
     void choosesAmongPartitionsWithALeader() {
-        Partitioner partitioner = new Partitioner(new Random(1), 1, true);
+        BuiltInPartitioner partitioner = new BuiltInPartitioner(new Random(1), 1, true);
         Set<Integer> chosen = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             chosen.add(partitioner.choose(ByteBuffer.wrap(new byte[] {1}), 1, 10, () -> new int[] {2, 5, 7}));
         }
         assertThat(chosen).containsExactlyInAnyOrder(2, 5, 7);
-        assertThat(new Partitioner(new Random(1), 1, false).choose(null, 1, 10, () -> new int[0]))
+        assertThat(new BuiltInPartitioner(new Random(1), 1, false).choose(null, 1, 10, () -> new int[0]))
                 .isBetween(0, 9);
     }
 }

@@ -48,6 +48,50 @@ public record ProducerConfig(
      */
     private static final int MAX_IN_FLIGHT_IDEMPOTENT = 5;
 
+    private static final int DEFAULT_TRANSACTION_TIMEOUT_MS = 60_000;
+
+    /**
+     * The constructor of version 0.1.0.
+     *
+     * @deprecated use {@link #of}; this configuration has no transactions
+     */
+    @Deprecated(since = "0.3.0")
+    public ProducerConfig(
+            ClientConfig client,
+            short acks,
+            boolean idempotent,
+            int retries,
+            int maxInFlightRequests,
+            String compressionType,
+            int compressionLevel,
+            int batchBytes,
+            long lingerMs,
+            long bufferBytes,
+            long maxBlockMs,
+            int maxRequestBytes,
+            int deliveryTimeoutMs,
+            boolean ignoreKeys,
+            List<String> warnings) {
+        this(
+                client,
+                acks,
+                idempotent,
+                retries,
+                maxInFlightRequests,
+                compressionType,
+                compressionLevel,
+                batchBytes,
+                lingerMs,
+                bufferBytes,
+                maxBlockMs,
+                maxRequestBytes,
+                deliveryTimeoutMs,
+                ignoreKeys,
+                null,
+                DEFAULT_TRANSACTION_TIMEOUT_MS,
+                warnings);
+    }
+
     /**
      * Reads and validates a producer's properties.
      *
@@ -83,6 +127,13 @@ public record ProducerConfig(
         }
         validation.throwIfRefused();
         return config;
+    }
+
+    /** The value of {@code partitioner.class}; null for the built-in partitioner. */
+    public @Nullable String partitionerClass() {
+        // A program that calls the constructor passes a ClientConfig that lacks the producer's keys.
+        String name = client.settings().written("partitioner.class");
+        return name == null || name.isBlank() ? null : name.strip();
     }
 
     private static short acks(Settings settings) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -106,6 +107,16 @@ public final class Settings {
     public boolean isSet(String name) {
         table.get(name);
         return layers.stream().anyMatch(layer -> layer.values().containsKey(name));
+    }
+
+    /** The text that a key is set to, even if the table lacks that key; null if it is not set. */
+    @Nullable
+    String written(String name) {
+        return layers.stream()
+                .map(layer -> layer.values().get(name))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether this key is set for one listener, with its prefix. */

@@ -5,6 +5,8 @@
  * {@link io.moldau.config.ProducerConfig} and {@link io.moldau.config.ConsumerConfig} are the typed, immutable views
  * that the other modules read. This package uses no files, clocks or logs: it collects all problems and throws them
  * together, and returns warnings to the caller.
+ *
+ * <p>Every public class here is API: later versions keep it.
  */
 @NullMarked
 package io.moldau.config;
