@@ -8,13 +8,13 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.runtime.system.SystemRandom;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ public record ClientRuntime(
                 loops.loops().get(0),
                 SystemClock.INSTANCE,
                 new NettyTransport(loops, resolver),
-                new SplittableRandom(), // Java 17 has no default generator for an isolated class loader
+                SystemRandom.create(),
                 security,
                 () -> {
                     loops.close();
