@@ -57,9 +57,9 @@ class ShippedFilesTest {
         return properties;
     }
 
-    /** Tests run in the module's directory, which contains the files. */
+    /** Tests run in the module's directory; its parent contains the files. */
     private static List<String> lines(String file) throws IOException {
-        try (BufferedReader reader = new BufferedReader(new FileReader(file, StandardCharsets.UTF_8))) {
+        try (BufferedReader reader = new BufferedReader(new FileReader("../" + file, StandardCharsets.UTF_8))) {
             return reader.lines().collect(Collectors.toList());
         }
     }
