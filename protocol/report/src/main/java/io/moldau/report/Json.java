@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +101,8 @@ public final class Json {
                 write(entry.getValue(), generator);
             }
             generator.writeEndObject();
-        } else if (value instanceof Iterable<?> elements) {
+        } else if (value instanceof Iterable<?> elements
+                && !(value instanceof Path)) { // a path contains paths without end
             generator.writeStartArray();
             for (Object element : elements) {
                 write(element, generator);

@@ -175,7 +175,7 @@ public final class FileDump {
     }
 
     private @Nullable String transactions(long base) throws IOException {
-        var segment = Segment.load(directory, "", base, base, 0);
+        var segment = Segment.load(directory, ".", base, base, 0);
         List<AbortedTransaction> aborted = new ArrayList<>();
         try {
             segment.transactions().collect(0, Long.MAX_VALUE, aborted);

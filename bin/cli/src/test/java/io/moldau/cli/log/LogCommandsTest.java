@@ -128,6 +128,14 @@ class LogCommandsTest {
     }
 
     @Test
+    void verifyPrintsThePathAsOneStringInJson() throws IOException {
+        damage();
+        assertThat(console.run(LogVerify::new, directory.toString(), "--format", "json"))
+                .isOne();
+        assertThat(console.out()).startsWith("{\"file\":\"" + directory.resolve(SEGMENT) + "\",\"position\":");
+    }
+
+    @Test
     void otherDirectoriesAreRefused() {
         assertThat(console.run(LogVerify::new, directory.resolve("missing").toString()))
                 .isOne();
