@@ -95,6 +95,18 @@ final class CheckpointFile {
         }
     }
 
+    /** Whether an earlier release has written the file, in a version that cannot be used. */
+    static boolean hasEarlierVersion(Disk disk, String path) throws IOException {
+        try (DiskFile file = disk.open(path, Access.READ)) {
+            ByteBuffer start = ByteBuffer.allocate(HEADER_BYTES);
+            if (file.read(start, 0) < HEADER_BYTES || start.getInt(0) != MAGIC) {
+                return false;
+            }
+            short version = start.getShort(Integer.BYTES);
+            return version > 0 && version < VERSION;
+        }
+    }
+
     private static @Nullable CheckpointHeader header(ByteBuffer start) {
         if (start.getInt() != MAGIC || start.getShort() != VERSION) {
             return null;

@@ -28,7 +28,7 @@ final class Checkpoints {
     }
 
     /**
-     * Lists the checkpoints on disk, and deletes invalid ones.
+     * Lists the checkpoints on disk, and deletes invalid and outdated ones.
      *
      * @param done runs on the loop, once
      */
@@ -48,7 +48,14 @@ final class Checkpoints {
         for (String name : disk.list(directory)) {
             if (name.endsWith(CheckpointFile.SUFFIX)) {
                 CheckpointHeader header = CheckpointFile.header(disk, directory + "/" + name);
-                if (header == null || !name.equals(CheckpointFile.nameOf(header.endOffset()))) {
+                if (header == null && CheckpointFile.hasEarlierVersion(disk, directory + "/" + name)) {
+                    LOG.info(
+                            "{}: {} has the format of an earlier release; the coordinator reads its log once, which has"
+                                    + " the same state, and writes a new checkpoint",
+                            directory,
+                            name);
+                    disk.delete(directory + "/" + name);
+                } else if (header == null || !name.equals(CheckpointFile.nameOf(header.endOffset()))) {
                     LOG.warn("{}: deletes {}, which is not a valid checkpoint", directory, name);
                     disk.delete(directory + "/" + name);
                 } else {

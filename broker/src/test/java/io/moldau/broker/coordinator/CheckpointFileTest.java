@@ -9,6 +9,7 @@ import io.moldau.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,10 @@ class CheckpointFileTest {
 
     /** Several buffers full, so that some records cross the end of a buffer. */
     private static final int RECORDS = 2_000;
+
+    private static final String VERSION_3 =
+            "4d434b5000030000000000001b580000000300000000000003e80000000100000003000000056b65"
+                    + "7976616c756500000001000000000000000700000004000000016f70656e315c76fa05";
 
     private final SimDisk disk = new SimDisk("memory");
     /** The largest record is the last one, because the buffer stays as large as it needs. */
@@ -71,6 +76,36 @@ class CheckpointFileTest {
                 .containsExactly(tuple(7L, key("1")), tuple(8L, key("2")));
     }
 
+    /** Written by 98dde87f, with the record of an open transaction. */
+    @Test
+    void aStoredCheckpointOfVersion3IsRead() throws IOException {
+        disk.put(PATH, HexFormat.of().parseHex(VERSION_3));
+        CheckpointHeader stored = new CheckpointHeader(7_000, 3, 1_000, 1);
+        LatestRecords read = new LatestRecords();
+        assertThat(CheckpointFile.header(disk, PATH)).isEqualTo(stored);
+        assertThat(CheckpointFile.read(disk, DIRECTORY, stored, read)).isTrue();
+        assertThat(read.values()).containsOnlyKeys(RecordKey.of(key("key")));
+        assertThat(read.values().values()).containsExactly("value".getBytes(UTF_8));
+        assertThat(read.pending())
+                .extracting(
+                        PendingRecords.Pending::producerId,
+                        PendingRecords.Pending::key,
+                        each -> ByteBuffer.wrap(each.value()))
+                .containsExactly(tuple(7L, RecordKey.of(key("open")), key("1")));
+    }
+
+    @Test
+    void anEarlierVersionIsToldFromDamage() throws IOException {
+        byte[] file = disk.bytes(PATH).clone();
+        assertThat(CheckpointFile.hasEarlierVersion(disk, PATH)).isFalse();
+        file[5] = 2;
+        disk.put(PATH, file);
+        assertThat(CheckpointFile.hasEarlierVersion(disk, PATH)).isTrue();
+        file[0] = 0;
+        disk.put(PATH, file);
+        assertThat(CheckpointFile.hasEarlierVersion(disk, PATH)).isFalse();
+    }
+
     @Test
     void aTruncatedFileIsInvalid() throws IOException {
         byte[] whole = disk.bytes(PATH);
@@ -111,6 +146,7 @@ class CheckpointFileTest {
     }
 
     private boolean isWhole() throws IOException {
+        disk.syncDirectory(DIRECTORY); // or the disk keeps every replaced file, for a crash
         return CheckpointFile.read(disk, DIRECTORY, header, new LatestRecords());
     }
 }
