@@ -25,6 +25,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,20 +67,30 @@ final class Api implements Resource {
         if (path.isEmpty()) {
             return Reply.json(index().maps());
         }
+        if (!isListed(query)) {
+            throw nothingAt(query);
+        }
         if (path.size() == 1) {
             return all(what, query);
         }
         String name = path.get(1);
         String part = path.size() == 2 ? "" : path.get(2);
-        if (path.size() > 3) {
-            throw nothingAt(query);
-        }
         return switch (what) {
             case "brokers" -> broker(name, part, query);
             case "topics" -> topic(name, part, query);
             case "groups" -> group(name, part, query);
             default -> throw nothingAt(query);
         };
+    }
+
+    /** Only what the index lists is answered: the index is how programs and the comparison of releases find a route. */
+    private static boolean isListed(Query query) {
+        List<String> path = query.path();
+        return index().maps().stream()
+                .map(row -> String.valueOf(row.get("path")).substring(1).split("/", -1))
+                .anyMatch(listed -> listed.length == path.size()
+                        && IntStream.range(0, listed.length)
+                                .allMatch(i -> listed[i].startsWith("{") || listed[i].equals(path.get(i))));
     }
 
     private static Listing index() {

@@ -89,13 +89,18 @@ public final class BrokerHttp implements AutoCloseable {
         this.port = HttpPort.open(
                 address,
                 new HostCheck(() -> names),
-                new Site(List.of(
-                        new Route(List.of("health"), true, 0, new Health(this::state)),
-                        new Route(List.of("metrics"), true, 1, query -> metrics()),
-                        new Route(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
-                        new Route(Api.QUERY_PATH, false, 1, this::query),
-                        new Route(Api.PATH, false, API_THREADS, api),
-                        new Route(List.of(), false, 0, new ConsoleFiles()))));
+                site(new Health(this::state), query -> metrics(), api, this::query));
+    }
+
+    /** What answers which address. */
+    static Site site(Resource health, Resource metrics, Resource api, Resource sql) {
+        return new Site(List.of(
+                new Route(List.of("health"), true, 0, health),
+                new Route(List.of("metrics"), true, 1, metrics),
+                new Route(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
+                new Route(Api.QUERY_PATH, false, 1, sql),
+                new Route(Api.PATH, false, API_THREADS, api),
+                new Route(List.of(), false, 0, new ConsoleFiles())));
     }
 
     /**
