@@ -23,20 +23,7 @@ public enum BrokerKind {
     MOLDAU(false) {
         @Override
         public JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
-            List<String> options = new ArrayList<>(jvmOptions);
-            options.addAll(List.of(
-                    "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-                    "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                    "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
-                    "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-                    "-Dio.netty.tryReflectionSetAccessible=true"));
-            return JavaProcess.start(
-                    host,
-                    "Moldau",
-                    directory.resolve(OUTPUT),
-                    options,
-                    ClassPaths.moldau(),
-                    List.of("io.moldau.cli.Moldau", "broker", "start", settings.toString()));
+            return launchMoldau(host, directory, settings, jvmOptions, ClassPaths.moldau());
         }
     };
 
@@ -60,4 +47,22 @@ public enum BrokerKind {
 
     /** Starts a broker, with its output in {@code directory}, and does not wait for it. */
     public abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
+
+    static JavaProcess launchMoldau(
+            Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {
+        List<String> options = new ArrayList<>(jvmOptions);
+        options.addAll(List.of(
+                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
+                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+                "-Dio.netty.tryReflectionSetAccessible=true"));
+        return JavaProcess.start(
+                host,
+                "Moldau",
+                directory.resolve(OUTPUT),
+                options,
+                classPath,
+                List.of("io.moldau.cli.Moldau", "broker", "start", settings.toString()));
+    }
 }

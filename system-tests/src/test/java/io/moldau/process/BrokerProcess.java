@@ -34,6 +34,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     private @Nullable ZooKeeperProcess zooKeeper;
     private @Nullable JavaProcess process;
+    private @Nullable Path release;
 
     /**
      * Describes a broker without starting it.
@@ -83,6 +84,12 @@ public final class BrokerProcess implements AutoCloseable {
     /** Replaces the JVM's options (heap, collector). */
     public BrokerProcess withJvmOptions(String... options) {
         jvmOptions = List.of(options);
+        return this;
+    }
+
+    /** The next starts run the {@code moldau.jar} of another release, or with null this build again. */
+    public BrokerProcess withRelease(@Nullable Path jar) {
+        release = jar;
         return this;
     }
 
@@ -142,7 +149,9 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Starts a process on the present data, and does not wait for it. */
     public JavaProcess launch() {
-        process = kind.launch(host, directory, writeSettings(), jvmOptions);
+        process = release == null
+                ? kind.launch(host, directory, writeSettings(), jvmOptions)
+                : BrokerKind.launchMoldau(host, directory, writeSettings(), jvmOptions, release.toString());
         return process;
     }
 
