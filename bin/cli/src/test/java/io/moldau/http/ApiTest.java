@@ -12,6 +12,7 @@ import io.moldau.cli.FakeConsole;
 import io.moldau.cli.records.FakeTopic;
 import io.moldau.cli.topic.TopicDescribe;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.ClusterReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -112,6 +113,13 @@ class ApiTest {
             assertThat(get(target)).startsWith("[{\"group\":\"billing\"");
             assertThat(api.get(Query.parse("/api/v1" + target)).missing()).containsExactly(2);
         }
+    }
+
+    /** The fields of {@code missing} in a group and in {@code moldau top}, which ReleasedJsonIT finds empty. */
+    @Test
+    void aDocumentNamesEachMissingBrokerWithItsReason() {
+        var answers = new PartialResult<>(List.of(), new TreeMap<>(Map.of(3, "down")));
+        assertThat(ClusterReport.missing(answers).maps()).containsExactly(Map.of("broker", 3, "reason", "down"));
     }
 
     /** A leader that hangs would be waited for as often. */

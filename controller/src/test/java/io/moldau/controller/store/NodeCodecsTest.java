@@ -197,6 +197,30 @@ class NodeCodecsTest {
         }
     }
 
+    /** As the releases have written them. */
+    @Test
+    void moldausOwnNodesOfVersion1AreReadAndWritten() {
+        String migration = """
+                {"version":1,"phase":"COPYING","epoch":2,"cluster_id":"ours","brokers":[1,2]}""";
+        var copying = new MigrationNode(MigrationNode.Phase.COPYING, 2, "ours", List.of(1, 2));
+        assertThat(MigrationNode.decode(bytes(migration))).isEqualTo(copying);
+        assertThat(text(copying.encode())).isEqualTo(migration);
+
+        String rules = """
+                {"version":1,"files":{"shop.rules":"relation a(b: text)."}}""";
+        assertThat(RulesNode.decode(bytes(rules)).files()).isEqualTo(Map.of("shop.rules", "relation a(b: text)."));
+        assertThat(text(RulesNode.decode(bytes(rules)).encode())).isEqualTo(rules);
+
+        String deleted = """
+                {"version":1,"topics":{"new":1700000001000,"old":1700000000000}}""";
+        Map<String, Long> times = Map.of("old", 1_700_000_000_000L, "new", 1_700_000_001_000L);
+        assertThat(DeletedTopicsNode.decode(bytes(deleted))).isEqualTo(times);
+        assertThat(text(DeletedTopicsNode.encode(times))).isEqualTo(deleted);
+
+        assertThat(List.of(StorePaths.MIGRATION, RulesNode.PATH, DeletedTopicsNode.PATH))
+                .containsExactly("/moldau_migration", "/moldau/rules", "/moldau/deleted_topics");
+    }
+
     private static StoredNode stored(String data) {
         return new StoredNode(bytes(data), 6, 77, 0, 0);
     }

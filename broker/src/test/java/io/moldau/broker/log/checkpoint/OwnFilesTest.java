@@ -3,6 +3,7 @@ package io.moldau.broker.log.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.controller.store.WitnessNode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.disk.SimDisk;
@@ -10,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Stored samples of version 1 of each format: every later release must read them. */
+/** Stored samples of the first version of each format: every later release must read them. */
 class OwnFilesTest {
 
     private final SimDisk disk = new SimDisk("disk");
@@ -60,6 +61,24 @@ class OwnFilesTest {
         assertThat(WholeFile.readText(disk, DirectoriesFile.NAME))
                 .isEqualTo("version=1\nother.0=/data/b c\nself=/data/a\n");
         assertThat(DirectoriesFile.read(disk)).isEqualTo(file);
+    }
+
+    @Test
+    void theQuarantine() throws Exception {
+        var file = new QuarantineFile(List.of(new OffsetRange(9, 10)), List.of(new OffsetRange(20, 25)));
+        disk.createDirectory("log");
+        file.write(disk, "log");
+        assertThat(WholeFile.readText(disk, "log/moldau-quarantine")).isEqualTo("0\n2\ndamaged 9 10\ngap 20 25\n");
+        assertThat(QuarantineFile.read(disk, "log")).isEqualTo(file);
+    }
+
+    @Test
+    void theCountsOfAbortedTransactions() throws Exception {
+        var counts = List.of(new AbortCountsFile.Count(100, 4096, 2));
+        disk.createDirectory("log");
+        AbortCountsFile.writeLazily(disk, "log", counts);
+        assertThat(WholeFile.readText(disk, "log/moldau-abort-counts")).isEqualTo("0\n1\n100 4096 2\n");
+        assertThat(AbortCountsFile.read(disk, "log")).isEqualTo(counts);
     }
 
     @Test
