@@ -341,10 +341,11 @@ class DiskFailureTest {
 
     /** The crash may have removed the directory of a partition that was new. */
     @Test
-    void aDirectoryWithoutLogsIsNoMountPointAfterACrash() {
+    void aDirectoryWithoutLogsIsNoMountPointAfterACrash() throws IOException {
         var fixture = new LogFixture(disk, otherDisk);
         fixture.open();
         fixture.log();
+        disk.syncDirectory("");
         disk.crash(new SplittableRandom(1));
         otherDisk.crash(new SplittableRandom(1));
         fixture.bootId = "second boot";

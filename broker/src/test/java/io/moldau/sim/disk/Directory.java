@@ -56,7 +56,11 @@ final class Directory implements Node {
 
     /** Adds a name that no crash removes, and makes no other name durable. */
     void putDurably(String name, Node node) {
-        change(names -> names.put(name, node));
+        if (unsynced.isEmpty()) {
+            entries.put(name, node); // a recorded change would keep each replaced file in memory
+        } else {
+            change(names -> names.put(name, node));
+        }
         durable.put(name, node);
     }
 
