@@ -57,7 +57,7 @@ final class CoreRules {
                 diskAndNetworkAreArguments(),
                 noLocks(),
                 noSynchronizedMethods(),
-                onlyMappedTableMapsFiles(),
+                onlyChronicleMappingMapsFiles(),
                 handlersAreStateless(),
                 noPrinting());
     }
@@ -111,16 +111,16 @@ final class CoreRules {
                 .as("state has one owner: the core has no synchronized method");
     }
 
-    private ArchRule onlyMappedTableMapsFiles() {
+    private ArchRule onlyChronicleMappingMapsFiles() {
         return noClasses()
                 .that()
                 .resideInAPackage(root + "..")
                 .and()
-                .haveSimpleNameNotContaining("MappedTable")
+                .haveSimpleNameNotContaining("ChronicleMapping")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("net.openhft..")
-                .as("only MappedTable depends on Chronicle");
+                .as("only ChronicleMapping depends on Chronicle");
     }
 
     private ArchRule handlersAreStateless() {

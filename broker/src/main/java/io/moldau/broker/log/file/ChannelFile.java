@@ -9,8 +9,10 @@ import java.nio.channels.FileChannel;
 final class ChannelFile implements DiskFile {
     private final String path;
     private final FileChannel channel;
+    private final boolean isDurable;
 
-    ChannelFile(String path, FileChannel channel) {
+    ChannelFile(String path, FileChannel channel, boolean isDurable) {
+        this.isDurable = isDurable;
         this.path = path;
         this.channel = channel;
     }
@@ -48,7 +50,9 @@ final class ChannelFile implements DiskFile {
     @Override
     public void force() throws IOException {
         try {
-            channel.force(false);
+            if (isDurable) {
+                channel.force(false);
+            }
         } catch (IOException e) {
             throw DiskErrors.syncFailed(path, e);
         }

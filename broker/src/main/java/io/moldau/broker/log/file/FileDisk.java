@@ -17,20 +17,48 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A log directory of the file system. */
 public final class FileDisk implements Disk {
+    /** Java 23 and later can deny the access to memory that Chronicle needs. */
+    private static final boolean ALLOWS_UNSAFE = !"deny".equals(System.getProperty("sun.misc.unsafe.memory.access"));
+
     private final Path root;
 
-    private FileDisk(Path root) {
-        this.root = root;
+    /** Of a scratch disk, the channels that may still be open; otherwise null. */
+    private final @Nullable Set<FileChannel> opened;
+
+    private FileDisk(Path directory, @Nullable Set<FileChannel> opened) {
+        this.root = directory.toAbsolutePath().normalize();
+        this.opened = opened;
     }
 
     /** The disk in a directory, which need not exist yet: see {@link #createDirectory}. */
     public static FileDisk at(Path directory) {
-        MappedTable.prepare();
-        return new FileDisk(directory.toAbsolutePath().normalize());
+        if (ALLOWS_UNSAFE) {
+            ChronicleMapping.prepare();
+        }
+        return new FileDisk(directory, null);
+    }
+
+    /**
+     * A disk whose files need not outlive this process. It syncs nothing, needs no options of the JVM, and can be
+     * {@link #abandon abandoned}.
+     */
+    public static FileDisk scratch(Path directory) {
+        return new FileDisk(directory, ConcurrentHashMap.newKeySet());
+    }
+
+    /** Closes the files and the lock of a scratch disk, as the end of a process would. Nothing may use it any more. */
+    public void abandon() throws IOException {
+        for (FileChannel channel : Objects.requireNonNull(opened, "not a scratch disk")) {
+            channel.close();
+        }
     }
 
     @Override
@@ -41,7 +69,7 @@ public final class FileDisk implements Disk {
     @Override
     public DiskFile open(String path, Access access) throws IOException {
         Path file = resolve(path);
-        return new ChannelFile(file.toString(), channel(file, access));
+        return new ChannelFile(file.toString(), channel(file, access), opened == null);
     }
 
     @Override
@@ -54,7 +82,12 @@ public final class FileDisk implements Disk {
     public WritableTable openTable(String path, long capacityBytes) throws IOException {
         Path file = resolve(path);
         try {
-            return MappedTable.open(file, capacityBytes);
+            return MappedTable.open(
+                    file,
+                    capacityBytes,
+                    () -> ALLOWS_UNSAFE && opened == null
+                            ? new ChronicleMapping(file, capacityBytes)
+                            : new BufferMapping(channel(file, Access.WRITE), capacityBytes));
         } catch (IOException e) {
             throw DiskErrors.translate(file.toString(), e);
         }
@@ -137,7 +170,9 @@ public final class FileDisk implements Disk {
     public void syncDirectory(String directory) throws IOException {
         Path path = resolve(directory);
         try (FileChannel channel = channel(path, Access.READ)) {
-            force(path, channel);
+            if (opened == null) {
+                force(path, channel);
+            }
         }
     }
 
@@ -184,7 +219,19 @@ public final class FileDisk implements Disk {
         return Files.getFileStore(root);
     }
 
-    private static FileChannel channel(Path file, Access access) throws IOException {
+    private FileChannel channel(Path file, Access access) throws IOException {
+        FileChannel channel = openChannel(file, access);
+        if (opened != null) {
+            // Now and then, so that many open files do not make each opening slow.
+            if (Integer.bitCount(opened.size()) == 1) {
+                opened.removeIf(earlier -> !earlier.isOpen());
+            }
+            opened.add(channel);
+        }
+        return channel;
+    }
+
+    private static FileChannel openChannel(Path file, Access access) throws IOException {
         try {
             return access == Access.READ
                     ? FileChannel.open(file, StandardOpenOption.READ)
