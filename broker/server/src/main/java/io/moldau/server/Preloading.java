@@ -1,7 +1,6 @@
 package io.moldau.server;
 
 import ch.qos.logback.classic.PatternLayout;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.moldau.config.KeyTable;
 import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
@@ -31,6 +30,5 @@ public final class Preloading {
         new PatternLayout().stop();
         new SecureRandom().nextLong();
         ManagementFactory.getPlatformMBeanServer();
-        new JsonMapper().createObjectNode();
     }
 }

@@ -1,11 +1,14 @@
 package io.moldau.controller.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +19,10 @@ import java.util.List;
  */
 final class Json {
 
-    private static final JsonMapper MAPPER = new JsonMapper();
+    /** Not a mapper, whose 400 classes would be a tenth of a broker's start. */
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private Json() {}
 
@@ -26,21 +32,25 @@ final class Json {
     }
 
     static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
+        return NODES.objectNode();
     }
 
     static ArrayNode ints(List<Integer> values) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode(values.size());
+        ArrayNode array = NODES.arrayNode(values.size());
         values.forEach(array::add);
         return array;
     }
 
     static byte[] bytes(ObjectNode node) {
-        try {
-            return MAPPER.writeValueAsBytes(node);
-        } catch (JsonProcessingException e) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonParser tree = node.traverse();
+                JsonGenerator out = FACTORY.createGenerator(bytes)) {
+            tree.nextToken();
+            out.copyCurrentStructure(tree);
+        } catch (IOException e) {
             throw new IllegalStateException("a tree of plain values cannot fail to serialise", e);
         }
+        return bytes.toByteArray();
     }
 
     /**
@@ -50,8 +60,8 @@ final class Json {
      */
     static JsonNode parse(String what, byte[] data) {
         JsonNode root;
-        try {
-            root = MAPPER.readTree(data);
+        try (JsonParser in = FACTORY.createParser(data)) {
+            root = in.nextToken() == null ? NODES.missingNode() : read(in);
         } catch (IOException e) {
             throw new MalformedNodeException(what + " is not JSON", e);
         }
@@ -59,6 +69,38 @@ final class Json {
             throw new MalformedNodeException(what + " is not a JSON object");
         }
         return root;
+    }
+
+    /** The value that begins at the current token. */
+    private static JsonNode read(JsonParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                ObjectNode object = object();
+                while (in.nextToken() != JsonToken.END_OBJECT) {
+                    String field = in.currentName();
+                    in.nextToken();
+                    object.set(field, read(in));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                ArrayNode array = NODES.arrayNode();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(read(in));
+                }
+                yield array;
+            }
+            case VALUE_NUMBER_INT ->
+                switch (in.getNumberType()) {
+                    case INT -> NODES.numberNode(in.getIntValue());
+                    case LONG -> NODES.numberNode(in.getLongValue());
+                    default -> NODES.numberNode(in.getBigIntegerValue());
+                };
+            case VALUE_NUMBER_FLOAT -> NODES.numberNode(in.getDoubleValue());
+            case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
+            case VALUE_STRING -> NODES.textNode(in.getText());
+            default -> NODES.nullNode();
+        };
     }
 
     static int requiredInt(String what, JsonNode parent, String field) {
