@@ -4,7 +4,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
  * Carries records from the sending threads to the producer's loop, in each thread's order. The queue has no bound of
@@ -22,7 +22,8 @@ final class RecordQueue {
     /** Records are cheaper to take while they are in the processor's cache. */
     private static final int MAX_WAKE_UNITS = 64 * 1024 / MemoryBudget.UNIT_BYTES;
 
-    private final MpscUnboundedArrayQueue<PendingRecord> queue = new MpscUnboundedArrayQueue<>(CHUNK_RECORDS);
+    private final MpscUnboundedAtomicArrayQueue<PendingRecord> queue =
+            new MpscUnboundedAtomicArrayQueue<>(CHUNK_RECORDS);
     private final AtomicInteger queuedUnits = new AtomicInteger();
     /** Set while a turn is posted, until it begins. */
     private final AtomicBoolean posted = new AtomicBoolean();
