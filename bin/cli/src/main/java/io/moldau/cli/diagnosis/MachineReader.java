@@ -23,6 +23,7 @@ final class MachineReader {
     private static final Pattern SWAPPED = Pattern.compile("(?m)^VmSwap:\\s+(\\d+) kB");
     private static final Pattern MEMORY = Pattern.compile("(?m)^MemTotal:\\s+(\\d+) kB");
     private static final Pattern NUMBER = Pattern.compile("^(\\d+)");
+    private static final Pattern CONTROL_GROUP = Pattern.compile("(?m)^\\d+:(|memory):(/.*)$");
     private static final Pattern HEAP = Pattern.compile("-Xmx(\\d+)([kmgKMG]?)");
 
     /** The command lines of Kafka's and Moldau's brokers; arguments end with a zero byte. */
@@ -82,7 +83,23 @@ final class MachineReader {
                 number(MAX_FILES, pid + "/limits", Long.MAX_VALUE / 100),
                 text(pid + "/maps").lines().count(),
                 number(SWAPPED, pid + "/status", 0) << 10,
-                heap(text(pid + "/cmdline")));
+                heap(text(pid + "/cmdline")),
+                memoryLimit(pid));
+    }
+
+    /** The lowest limit of the process's control group and those above it, in either version of control groups. */
+    private long memoryLimit(String pid) {
+        long limit = Long.MAX_VALUE;
+        for (Matcher line = CONTROL_GROUP.matcher(text(pid + "/cgroup")); line.find(); ) {
+            boolean isUnified = line.group(1).isEmpty();
+            String root = proc.resolveSibling(isUnified ? "sys/fs/cgroup" : "sys/fs/cgroup/memory")
+                    .toString();
+            for (Path group = Path.of(line.group(2)); group != null; group = group.getParent()) {
+                String file = root + group + (isUnified ? "/memory.max" : "/memory.limit_in_bytes");
+                limit = Math.min(limit, number(NUMBER, file, Long.MAX_VALUE));
+            }
+        }
+        return limit;
     }
 
     private long openFiles(String pid) {

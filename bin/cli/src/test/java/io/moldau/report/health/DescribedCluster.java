@@ -44,7 +44,7 @@ final class DescribedCluster {
     List<TopicPartition> reassignmentNode;
 
     long maxMaps = 1_000_000;
-    BrokerProcess process = new BrokerProcess(77, 500, 100_000, 300, 0, 6 << 20);
+    BrokerProcess process = new BrokerProcess(77, 500, 100_000, 300, 0, 6 << 20, Long.MAX_VALUE);
 
     final Map<Integer, BrokerDescription> brokers = new TreeMap<>();
     final Map<Integer, Probe> probes = new TreeMap<>();

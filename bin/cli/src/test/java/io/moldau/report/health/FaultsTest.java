@@ -357,7 +357,7 @@ class FaultsTest {
                         MachineCheck.FILE_LIMIT,
                         "ulimit -n is 4096",
                         "may open 4096 files",
-                        c -> c.process = new BrokerProcess(77, 900, 4_096, 300, 0, 6 << 20)),
+                        c -> c.process = new BrokerProcess(77, 900, 4_096, 300, 0, 6 << 20, Long.MAX_VALUE)),
                 fault(
                         MachineCheck.MAP_LIMIT,
                         "vm.max_map_count is low",
@@ -367,12 +367,12 @@ class FaultsTest {
                         MachineCheck.SWAP,
                         "the broker is swapped out",
                         "512 MB of the broker",
-                        c -> c.process = new BrokerProcess(77, 500, 100_000, 300, 512 << 20, 6 << 20)),
+                        c -> c.process = new BrokerProcess(77, 500, 100_000, 300, 512 << 20, 6 << 20, Long.MAX_VALUE)),
                 fault(
                         MachineCheck.HEAP,
                         "the heap leaves nothing to the page cache",
                         "may grow to 14336 MB of 16384 MB",
-                        c -> c.process = new BrokerProcess(77, 500, 100_000, 300, 0, 14L << 30)),
+                        c -> c.process = new BrokerProcess(77, 500, 100_000, 300, 0, 14L << 30, Long.MAX_VALUE)),
                 fault(
                         MachineCheck.TEMPORARY_DIRECTORY,
                         "records in /tmp",

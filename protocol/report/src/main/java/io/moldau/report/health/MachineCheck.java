@@ -52,13 +52,14 @@ enum MachineCheck implements Check {
     HEAP {
         @Override
         void examine(BrokerProcess broker, MachineFacts machine, Findings findings) {
-            if (broker.maxHeapBytes() * 2 > machine.memoryBytes()) {
+            long memoryBytes = Math.min(machine.memoryBytes(), broker.maxMemoryBytes());
+            if (broker.maxHeapBytes() * 2 > memoryBytes) {
                 findings.add(
                         RISK,
                         "the heap of the broker with process id " + broker.pid() + " may grow to "
-                                + megabytes(broker.maxHeapBytes()) + " of " + megabytes(machine.memoryBytes()),
+                                + megabytes(broker.maxHeapBytes()) + " of " + megabytes(memoryBytes),
                         "records are served from the system's page cache, which gets what the heap leaves",
-                        "KAFKA_HEAP_OPTS=-Xmx" + machine.memoryBytes() / 4 / MEGABYTE
+                        "KAFKA_HEAP_OPTS=-Xmx" + memoryBytes / 4 / MEGABYTE
                                 + "m before the broker starts; few brokers need more than 6 GB");
             }
         }

@@ -17,7 +17,14 @@ public record MachineFacts(
      * A process that runs a broker.
      *
      * @param maxHeapBytes 0 when the command line does not limit it
+     * @param maxMemoryBytes the limit of its control group; {@link Long#MAX_VALUE} for none
      */
     public record BrokerProcess(
-            long pid, long openFiles, long maxFiles, long maps, long swappedBytes, long maxHeapBytes) {}
+            long pid,
+            long openFiles,
+            long maxFiles,
+            long maps,
+            long swappedBytes,
+            long maxHeapBytes,
+            long maxMemoryBytes) {}
 }
