@@ -106,6 +106,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.microraft").setLevel(Level.ERROR);
         // It warns that a connection limit is off, which an embedded server does not need.
         context.getLogger("org.apache.zookeeper.server.ServerCnxnFactory").setLevel(Level.ERROR);
+        // It warns of a connection timeout above the session timeout, which a start on a busy machine needs.
+        context.getLogger("org.apache.curator.CuratorZookeeperClient").setLevel(Level.ERROR);
+        // It warns in a container without a network card, and then names its channels by chance.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
 
     private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String target) {
