@@ -10,7 +10,7 @@
 
   <groupId>io.moldau</groupId>
   <artifactId>moldau-oracle</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <dependencies>

@@ -67,7 +67,7 @@ final class Catalogue {
             out.println("  " + entry.words() + " ".repeat(width - entry.words().length() + 3) + entry.summary());
         }
         out.println();
-        out.println("Run moldau <command> --help for the options of a command.");
+        out.println("Run moldau <command> --help for the options of a command, moldau --version for the version.");
     }
 
     /** Whether a command has this as its first word. */

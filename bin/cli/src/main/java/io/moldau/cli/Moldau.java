@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.moldau.cli.common.ClusterOptions;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.StandardOutput;
+import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.report.Untrusted;
 import io.moldau.server.Preloading;
 import io.moldau.server.logging.StderrLogs;
@@ -72,7 +73,24 @@ public final class Moldau {
             catalogue.overview("", console.out());
             return arguments.isEmpty() ? USAGE_ERROR : OK;
         }
+        if (arguments.get(arguments.size() - 1).equals("--version") && asksForVersion(arguments)) {
+            // Scripts take the first word of what Kafka's tools print.
+            console.out()
+                    .println(
+                            arguments.size() == 1
+                                    ? "moldau " + ClientSoftware.VERSION
+                                    : ClientSoftware.VERSION + " (Moldau)");
+            return OK;
+        }
         return catalogue.find(arguments).map(this::run).orElseGet(() -> unknown(arguments));
+    }
+
+    private boolean asksForVersion(List<String> arguments) {
+        return arguments.size() == 1
+                || catalogue
+                        .find(arguments)
+                        .filter(match -> match.rest().size() == 1)
+                        .isPresent();
     }
 
     private int run(Catalogue.Match match) {

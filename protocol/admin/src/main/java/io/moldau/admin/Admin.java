@@ -2,6 +2,7 @@ package io.moldau.admin;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -81,6 +82,14 @@ public interface Admin extends AutoCloseable {
 
     /** Audits and repairs of replicas. */
     AuditAdmin audits();
+
+    /**
+     * The version of Moldau that a broker runs. Never fails: empty for a Kafka broker, and for one that does not say within
+     * a second.
+     */
+    default CompletableFuture<Optional<String>> version(int broker) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     /** The logs that no replica uses; usable until this client is closed. */
     default StrayAdmin strays() {

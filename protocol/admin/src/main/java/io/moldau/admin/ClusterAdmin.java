@@ -16,6 +16,8 @@ import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.moldau.protocol.message.CreateTopicsResponse;
 import io.moldau.protocol.message.DeleteTopicsRequest;
 import io.moldau.protocol.message.DeleteTopicsResponse;
+import io.moldau.protocol.message.DescribeBrokerRequest;
+import io.moldau.protocol.message.DescribeBrokerResponse;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
@@ -28,7 +30,9 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,6 +146,18 @@ public final class ClusterAdmin implements Admin {
                         CreateTopicsResponse.class,
                         answer -> answer.topics().forEach(t -> ResponseErrors.check(t.errorCode(), t.errorMessage())))
                 .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> version(int broker) {
+        return router.sendToBroker(
+                        broker,
+                        DescribeBrokerRequest.builder().build(),
+                        Short.MAX_VALUE,
+                        DescribeBrokerResponse.class,
+                        answer -> Optional.of(answer.softwareVersion()).filter(version -> !version.isEmpty()))
+                .exceptionally(failure -> Optional.empty())
+                .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS);
     }
 
     @Override

@@ -8,24 +8,38 @@ import io.moldau.admin.PartialResult;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.protocol.relations.BrokerRow;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The brokers of a cluster, its controller, and the health of its partitions. */
-public record ClusterReport(ClusterDescription cluster, PartitionHealth health) {
+/**
+ * The brokers of a cluster, its controller, and the health of its partitions.
+ *
+ * @param versions of Moldau, by broker; Kafka's brokers have none
+ */
+public record ClusterReport(ClusterDescription cluster, PartitionHealth health, SortedMap<Integer, String> versions) {
 
     /** Asks for the current state. */
     public static ClusterReport of(Admin admin) {
         ClusterDescription cluster = Futures.await(admin.cluster());
         List<String> names =
                 cluster.topics().stream().map(TopicDescription::name).toList();
+        Map<Integer, CompletableFuture<Optional<String>>> asked = new HashMap<>();
+        cluster.brokers().forEach(broker -> asked.put(broker.id(), admin.version(broker.id())));
+        SortedMap<Integer, String> versions = new TreeMap<>();
+        asked.forEach((id, answer) -> answer.join().ifPresent(version -> versions.put(id, version)));
         return new ClusterReport(
                 cluster,
                 PartitionHealth.of(
-                        cluster.topics(), Futures.await(admin.configs().minInSyncReplicas(names))));
+                        cluster.topics(), Futures.await(admin.configs().minInSyncReplicas(names))),
+                versions);
     }
 
     /** One row for each live broker. */
@@ -76,6 +90,7 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health) 
         document.put("under_replicated", health.underReplicated());
         document.put("offline", health.offline());
         document.put("below_min_in_sync", health.belowMinInSync());
+        document.put("versions", versions);
         return document;
     }
 }

@@ -9,7 +9,11 @@ import io.moldau.report.ClusterReport;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.PartitionHealth;
+import io.moldau.report.Untrusted;
 import java.io.PrintStream;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -43,5 +47,10 @@ public final class ClusterStatus extends AdminCommand {
         PartitionHealth health = report.health();
         out.println(health.partitions() + " partitions: " + health.underReplicated() + " under-replicated, "
                 + health.offline() + " offline, " + health.belowMinInSync() + " below min.insync.replicas");
+        Map<String, StringJoiner> brokers = new TreeMap<>();
+        report.versions()
+                .forEach((id, version) -> brokers.computeIfAbsent(version, first -> new StringJoiner(","))
+                        .add(id.toString()));
+        brokers.forEach((version, ids) -> out.println("Moldau " + Untrusted.visible(version) + " runs on " + ids));
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.cli.process;
 
 import io.moldau.cli.common.Console;
 import io.moldau.config.BrokerConfig;
+import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
 import io.moldau.server.UnusablePath;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +87,14 @@ final class BrokerRun {
         requireWritable(directory);
         LogSetup.use(audience, directory);
         Logger log = LoggerFactory.getLogger(BrokerRun.class);
+        log.info(
+                "Moldau {} on Java {}; data in {}, log files in {}",
+                ClientSoftware.VERSION,
+                Runtime.version(),
+                config.storage().directories().stream()
+                        .map(data -> Path.of(data).toAbsolutePath().normalize().toString())
+                        .collect(Collectors.joining(",")),
+                directory.toAbsolutePath().normalize());
         config.warnings().forEach(log::warn);
         loggingIgnored(console.environment()).ifPresent(log::warn);
         StartedBrokers started = new StartedBrokers(launcher, directory);

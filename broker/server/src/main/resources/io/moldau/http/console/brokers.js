@@ -35,6 +35,7 @@ const view = ({ cluster, brokers, logDirs }) => [
     columns: [
       { name: 'Broker', value: row => row.broker },
       { name: 'Address', value: row => row.address, view: row => h(Address, { row, controller: cluster.controller }) },
+      { name: 'Version', value: row => cluster.versions?.[row.broker] ?? '-' },
       { name: 'Rack', value: row => row.rack || '-' },
       { name: 'Leads', value: row => row.leads, view: row => count(row.leads), number: true },
       { name: 'Replicas', value: row => row.replicas, view: row => count(row.replicas), number: true }
