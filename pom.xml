@@ -27,6 +27,7 @@
     <module>protocol/report</module>
     <module>broker/server</module>
     <module>bin/cli</module>
+    <module>broker/embedded</module>
     <module>protocol/compat</module>
     <module>bin</module>
     <module>system-tests/oracle</module>
@@ -69,6 +70,7 @@
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
+    <spring.version>6.2.19</spring.version>
     <kafka.version>3.9.2</kafka.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -80,6 +82,8 @@
     <!-- When the libraries get their jars of sources and Javadoc. -->
     <library.jars.phase>package</library.jars.phase>
     <test.heap>512m</test.heap>
+    <!-- In the jars of libraries. -->
+    <licence.files>**/LICENSE*,**/NOTICE*,**/license*,**/notice*</licence.files>
     <!-- Libraries such as H2 and the JDK translate messages that tests compare. -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <!-- Most test JVMs live for seconds: the optimising compiler and the bytecode verifier cost them more than they give. -->
@@ -161,6 +165,9 @@
         <version>${chronicle-bytes.version}</version>
         <exclusions>
           <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId></exclusion>
+          <!-- Nine megabytes of bindings to the C library, which ChronicleMapping turns off. -->
+          <exclusion><groupId>net.java.dev.jna</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.github.jnr</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
@@ -247,6 +254,17 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+          <configuration>
+            <excludedScopes>test,provided</excludedScopes>
+            <sortArtifactByName>true</sortArtifactByName>
+            <force>true</force>
+            <addOutputDirectoryAsResourceDir>false</addOutputDirectoryAsResourceDir>
+          </configuration>
+        </plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
