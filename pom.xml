@@ -30,6 +30,7 @@
     <module>broker/embedded</module>
     <module>protocol/compat</module>
     <module>bin</module>
+    <module>bin/dist</module>
     <module>system-tests/oracle</module>
     <module>system-tests</module>
   </modules>
@@ -446,6 +447,12 @@
       <id>ci</id>
       <modules>
         <module>.ci/analysis</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>image</id>
+      <modules>
+        <module>bin/image</module>
       </modules>
     </profile>
     <profile>

@@ -18,6 +18,15 @@
   <build>
     <!-- bin/moldau starts target/moldau.jar, which names everything else in its manifest. -->
     <finalName>moldau</finalName>
+    <resources>
+      <resource>
+        <directory>..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -33,6 +42,8 @@
             <manifestEntries>
               <Add-Opens>java.base/java.lang.reflect java.base/java.nio</Add-Opens>
               <Add-Exports>java.base/sun.nio.ch java.base/jdk.internal.ref</Add-Exports>
+              <!-- For epoll and the codecs; Java 24 and later would warn. -->
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
         </configuration>
@@ -48,9 +59,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <!-- Snapshots under the name the manifest has for them. -->
-              <useBaseVersion>true</useBaseVersion>
-              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
         </executions>

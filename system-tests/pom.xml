@@ -38,6 +38,14 @@
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.moldau</groupId>
+      <artifactId>moldau-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-embedded</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- The compiler warns when it does not find the annotations of ZooKeeper's classes. -->
     <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-pkitesting</artifactId><scope>test</scope></dependency>

@@ -111,7 +111,7 @@ class LauncherTest {
 
         assertThat(run(environment, "bin/moldau", "--help")).endsWith(real, real + "/logs");
         assertThat(run(environment, "bin/kafka-server-start.sh", "server.properties"))
-                .endsWith(real, real + "/bin/../logs");
+                .endsWith(real, real + "/logs");
     }
 
     /** Runs a script in the home directory; returns the lines it prints. */

@@ -6,16 +6,20 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.file.ConfigProviders;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.server.BrokerLauncher;
+import io.moldau.server.BrokerLauncher.RunningBroker;
 import io.moldau.server.logging.LogSetup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +35,12 @@ public final class BrokerStart implements Callable<Integer> {
     @Option(names = "--override", paramLabel = "<key=value>", description = "Overrides the file; may be repeated")
     private List<String> overrides = new ArrayList<>();
 
+    @Option(
+            names = "--container",
+            description =
+                    "Also read the KAFKA_* variables, and the settings of a single KRaft node, as Apache's image does")
+    private boolean container;
+
     private final Console console;
     private final BrokerLauncher launcher;
 
@@ -42,18 +52,28 @@ public final class BrokerStart implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        BrokerConfig config = BrokerConfig.of(
-                ConfigProviders.resolve(BrokerConfig.merged(read(file), overrides), console.environment()));
-        new BrokerRun(console, launcher, LogSetup.Audience.BROKER)
-                .run(
-                        config,
-                        (broker, startUp) -> LoggerFactory.getLogger(BrokerStart.class)
-                                .info(
-                                        "broker {} is ready after {} ms; advertised listeners: {}",
-                                        broker.id(),
-                                        startUp.toMillis(),
-                                        broker.advertised()));
+        Properties properties = read(file);
+        if (container) {
+            properties.putAll(ContainerVariables.settings(console.environment()));
+        }
+        Map<String, String> settings =
+                ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
+        BrokerConfig config = BrokerConfig.of(container ? ContainerSettings.of(settings) : settings);
+        new BrokerRun(console, launcher, LogSetup.Audience.BROKER).run(config, this::announce);
         return 0;
+    }
+
+    private void announce(RunningBroker broker, Duration startUp) {
+        Logger log = LoggerFactory.getLogger(BrokerStart.class);
+        log.info(
+                "broker {} is ready after {} ms; advertised listeners: {}",
+                broker.id(),
+                startUp.toMillis(),
+                broker.advertised());
+        if (container) {
+            // Testcontainers and many scripts wait for these words of Kafka's.
+            log.info("Transitioning from RECOVERY to RUNNING. Kafka Server started");
+        }
     }
 
     /** Reads the file as Kafka does: in ISO-8859-1, where every byte is a character. */

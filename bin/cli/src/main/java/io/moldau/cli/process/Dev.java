@@ -52,8 +52,11 @@ public final class Dev implements Callable<Integer> {
             description = "Where clients connect, several brokers from this port on (default: 9092)")
     private int port = 9092;
 
-    @Option(names = "--data", paramLabel = "<directory>", description = "Directory of all data (default: ./data)")
-    private String data = "data";
+    @Option(
+            names = "--data",
+            paramLabel = "<directory>",
+            description = "Directory of all data (default: ./data, or ~/.local/state/moldau/data if that is read-only)")
+    private String data;
 
     @Option(names = "--brokers", paramLabel = "<n>", description = "How many brokers (default: 1)")
     private int brokers = 1;
@@ -77,6 +80,7 @@ public final class Dev implements Callable<Integer> {
     public Dev(Console console, BrokerLauncher launcher) {
         this.console = console;
         this.launcher = launcher;
+        this.data = console.environment().getOrDefault("MOLDAU_DEV_DATA", "data");
     }
 
     @Override
@@ -202,6 +206,7 @@ public final class Dev implements Callable<Integer> {
     private void announce(List<RunningBroker> running, Duration startUp) {
         PrintStream out = console.out();
         String address = running.get(0).advertised().get(0).hostAndPort();
+        String moldau = console.environment().getOrDefault("MOLDAU_COMMAND", "bin/moldau");
         String bootstrap = address.equals("localhost:9092") ? "" : " -b " + address;
         String options = security == null ? bootstrap : " --config " + security.clientFile();
         out.printf(
@@ -212,8 +217,8 @@ public final class Dev implements Callable<Integer> {
                         .collect(Collectors.joining(",")),
                 startUp.toMillis() / 1e3,
                 data);
-        out.println("  echo hello | bin/moldau produce greetings" + options);
-        out.println("  bin/moldau consume greetings --from beginning" + options);
+        out.println("  echo hello | " + moldau + " produce greetings" + options);
+        out.println("  " + moldau + " consume greetings --from beginning" + options);
         if (security != null) {
             out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
         }

@@ -1,0 +1,133 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.moldau</groupId>
+    <artifactId>moldau</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>moldau-image</artifactId>
+  <description>The container image; the profile "image" builds it, on Linux with the GNU C library</description>
+
+  <properties>
+    <image.architecture>amd64</image.architecture>
+    <image.root>${project.build.directory}/root</image.root>
+    <image.file>${project.build.directory}/moldau-${project.version}-image.tar</image.file>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
+  <dependencies>
+    <!-- Only so that the archive is built first. -->
+    <dependency>
+      <groupId>io.moldau</groupId>
+      <artifactId>moldau-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
+  </dependencies>
+
+  <build>
+    <!-- Jib wants an application; this one is a jar with the notice. -->
+    <resources>
+      <resource>
+        <directory>../..</directory>
+        <includes>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>root</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/make-root</executable>
+              <arguments>
+                <argument>${project.basedir}/../dist/target/moldau-${project.version}.tar.gz</argument>
+                <argument>${java.home}</argument>
+                <argument>${image.root}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.google.cloud.tools</groupId>
+        <artifactId>jib-maven-plugin</artifactId>
+        <version>3.5.2</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>buildTar</goal></goals>
+          </execution>
+        </executions>
+        <configuration>
+          <from>
+            <image>scratch</image>
+            <platforms>
+              <platform>
+                <architecture>${image.architecture}</architecture>
+                <os>linux</os>
+              </platform>
+            </platforms>
+          </from>
+          <to><image>moldau:${project.version}</image></to>
+          <containerizingMode>packaged</containerizingMode>
+          <container>
+            <!-- A command and no entry point, as in Apache's image: Testcontainers replaces it. -->
+            <entrypoint>INHERIT</entrypoint>
+            <args><arg>/etc/kafka/docker/run</arg></args>
+            <user>1000:1000</user>
+            <workingDirectory>/</workingDirectory>
+            <ports><port>9092</port></ports>
+            <volumes><volume>/var/lib/kafka/data</volume></volumes>
+            <environment>
+              <PATH>/opt/kafka/bin:/opt/java/bin:/usr/bin:/bin</PATH>
+              <JAVA_HOME>/opt/java</JAVA_HOME>
+              <LOG_DIR>/tmp/logs</LOG_DIR>
+            </environment>
+            <labels>
+              <org.opencontainers.image.title>Moldau</org.opencontainers.image.title>
+              <org.opencontainers.image.version>${project.version}</org.opencontainers.image.version>
+            </labels>
+          </container>
+          <extraDirectories>
+            <paths><path>${image.root}</path></paths>
+            <permissions>
+              <permission><file>{/bin,/usr/bin,/opt/java/bin,/opt/kafka/bin,/etc/kafka/docker}/*</file><mode>755</mode></permission>
+              <permission><file>/opt/java/lib/jspawnhelper</file><mode>755</mode></permission>
+              <permission><file>/**/ld-*</file><mode>755</mode></permission>
+              <!-- For any user id: some platforms choose their own. -->
+              <permission><file>{/tmp,/var/lib/kafka/data}</file><mode>777</mode></permission>
+            </permissions>
+          </extraDirectories>
+          <outputPaths><tar>${image.file}</tar></outputPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>arm</id>
+      <activation>
+        <os><arch>aarch64</arch></os>
+      </activation>
+      <properties>
+        <image.architecture>arm64</image.architecture>
+      </properties>
+    </profile>
+  </profiles>
+</project>
