@@ -113,6 +113,8 @@ class GroupStoriesTest {
         world.runFor(world.timeline().chance().nextInt(4_000));
         coordinator(world).kill();
 
+        // Progress alone shows nothing yet: the dead member may have consumed all that was written.
+        world.runUntil(() -> members.get(0).assignment().size() == ORDERS.size(), 60_000, "the survivor takes over");
         awaitProgress(world);
         assertThat(members.get(0).assignment()).containsExactlyInAnyOrderElementsOf(ORDERS);
     }
