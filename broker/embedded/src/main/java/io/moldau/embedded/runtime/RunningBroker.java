@@ -11,7 +11,6 @@ import io.moldau.controller.store.raft.SharedTree;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.system.NettyLoops;
 import io.moldau.protocol.runtime.system.SystemClock;
-import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +41,7 @@ final class RunningBroker {
     private final NettyLoops loops;
     private final MetadataStore store;
     private final FileDisk disk;
+    private final ClosingSecurity security = new ClosingSecurity();
     private final Consumer<Throwable> onFailure;
     private final CompletableFuture<Broker> started;
     private volatile boolean ended;
@@ -69,7 +69,7 @@ final class RunningBroker {
                     throw new IllegalStateException("an embedded cluster has no quorum");
                 },
                 new NettyTransport(loops.networkGroup(), loops.resolver()),
-                SystemSecurity.INSTANCE,
+                security,
                 SqlEngine.DISABLED,
                 store,
                 List.of(disk),
@@ -104,6 +104,7 @@ final class RunningBroker {
             loops.networkGroup().close();
             store.close();
             loops.close();
+            security.close();
             disk.abandon();
         }
     }
