@@ -31,7 +31,8 @@ final class ContainerSettings {
      */
     static Map<String, String> of(Map<String, String> given) {
         Map<String, String> settings = new TreeMap<>(given);
-        boolean isAlone = !settings.containsKey("zookeeper.connect") && !settings.containsKey("quorum.voters");
+        boolean isAlone = items(settings, "zookeeper.connect").isEmpty()
+                && items(settings, "quorum.voters").isEmpty();
         if (isAlone) {
             requireSingleNode(settings);
         }
@@ -60,14 +61,24 @@ final class ContainerSettings {
         if (!roles.isEmpty() && !Set.copyOf(roles).equals(Set.of("broker", "controller"))) {
             throw new Failure(ROLES + "=" + settings.get(ROLES) + advice);
         }
-        String self = settings.getOrDefault("node.id", settings.getOrDefault("broker.id", "1")) + "@";
         for (String key : VOTERS) {
             List<String> voters = items(settings, key);
-            if (voters.size() > 1
-                    || voters.stream().anyMatch(voter -> voter.contains("@") && !voter.startsWith(self))) {
+            if (voters.size() > 1 || !voters.stream().allMatch(voter -> isThisNode(voter, settings))) {
                 throw new Failure(key + "=" + settings.get(key) + advice);
             }
         }
+    }
+
+    /** A voter has an id; a bootstrap server has only its address. */
+    private static boolean isThisNode(String voter, Map<String, String> settings) {
+        if (voter.contains("@")) {
+            return voter.startsWith(settings.getOrDefault("node.id", settings.getOrDefault("broker.id", "1")) + "@");
+        }
+        String host = voter.substring(0, voter.lastIndexOf(':') + 1);
+        String own = settings.get(LISTENERS) + "," + settings.get(ADVERTISED);
+        return Set.of("localhost:", "127.0.0.1:").contains(host)
+                ? own.contains(voter.substring(host.length() - 1))
+                : !host.isEmpty() && own.contains("://" + host);
     }
 
     private static void removeController(Map<String, String> settings) {

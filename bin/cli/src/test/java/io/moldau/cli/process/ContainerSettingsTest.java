@@ -43,6 +43,14 @@ class ContainerSettingsTest {
         assertThat(config.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:9094", "box:9094"})
+    void aNodeMayBeItsOwnBootstrapServer(String server) {
+        environment.put("KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", server);
+
+        assertThat(config().zooKeeper().embedded()).isTrue();
+    }
+
     @Test
     void withoutVariablesClientsConnectToLocalhost() {
         environment.clear();
@@ -57,11 +65,14 @@ class ContainerSettingsTest {
                 "KAFKA_PROCESS_ROLES=broker",
                 "KAFKA_CONTROLLER_QUORUM_VOTERS=7@a:9094,8@b:9094",
                 "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9094",
+                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=other:9094",
+                "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:19094",
                 "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:9094,b:9094"
             })
     void oneOfSeveralNodesDoesNotBecomeAClusterOfItsOwn(String variable) {
         String[] pair = variable.split("=", 2);
         environment.put(pair[0], pair[1]);
+        environment.put("KAFKA_QUORUM_VOTERS", "");
 
         assertThatThrownBy(this::config).hasMessageContainingAll(pair[1], "KAFKA_QUORUM_VOTERS");
     }
