@@ -14,7 +14,7 @@
   <properties>
     <!-- The broker's libraries without ZooKeeper, the quorum, SQL, Chronicle and epoll. -->
     <carried>io.netty,com.fasterxml.jackson.core,org.slf4j,org.pcollections,io.dropwizard.metrics,org.hdrhistogram,at.yawk.lz4,com.github.luben,org.xerial.snappy,com.google.re2j,org.bitbucket.b_c</carried>
-    <not.carried>netty-transport-native-epoll,metrics-jmx</not.carried>
+    <not.carried>netty-transport-classes-epoll,netty-transport-native-epoll,metrics-jmx</not.carried>
   </properties>
 
   <dependencies>

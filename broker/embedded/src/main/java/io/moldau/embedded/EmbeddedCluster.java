@@ -48,7 +48,7 @@ public interface EmbeddedCluster extends AutoCloseable {
         createTopic(name, partitions, Map.of());
     }
 
-    /** Creates a topic with {@code default.replication.factor} replicas: one on each broker, up to three. */
+    /** Creates a topic with {@code default.replication.factor} replicas: one on each running broker, up to three. */
     void createTopic(String name, int partitions, Map<String, String> settings);
 
     /**

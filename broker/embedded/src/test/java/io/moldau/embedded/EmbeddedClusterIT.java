@@ -66,6 +66,8 @@ class EmbeddedClusterIT {
             }
             cluster.stop(0);
             cluster.kill(1);
+            cluster.createTopic("later", 1);
+            assertThat(cluster.leader("later", 0)).isEqualTo(2);
 
             assertThat(Clients.read(cluster.clientProperties(), "orders")).containsExactly("a", "b", "c");
         }
@@ -83,6 +85,7 @@ class EmbeddedClusterIT {
             cluster.kill(0);
             assertThat(cluster.leader("state", 0)).isEqualTo(-1);
             cluster.restart(0);
+            assertThat(cluster.leader("state", 0)).isZero();
             cluster.restart(0);
 
             assertThat(Clients.read(properties, "state")).containsExactly("gzip", "snappy", "lz4", "zstd");

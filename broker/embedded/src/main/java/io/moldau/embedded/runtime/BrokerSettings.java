@@ -71,6 +71,12 @@ final class BrokerSettings {
         }
     }
 
+    /** How many replicas a new topic gets while all brokers run. */
+    int replicas() {
+        return Integer.parseInt(
+                shared.getOrDefault("default.replication.factor", "1").strip());
+    }
+
     /** The listener on which the cluster's own requests need no credentials. */
     String openListener() {
         return security == Security.PLAINTEXT ? security.name() : INTERNAL;

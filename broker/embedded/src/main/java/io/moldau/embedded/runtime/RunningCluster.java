@@ -9,6 +9,7 @@ import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.raft.SharedTree;
 import io.moldau.embedded.EmbeddedCluster;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
@@ -171,11 +172,12 @@ final class RunningCluster implements EmbeddedCluster {
                 .filter(endpoint -> endpoint.listener().equals(settings.openListener()))
                 .findFirst()
                 .orElseThrow();
+        short replicas = (short) Math.min(settings.replicas(), brokers.size());
         try (ClusterAdmin admin = ClusterAdmin.of(ClientConfig.of(Map.of("bootstrap.servers", open.hostAndPort())))) {
             List<CompletableFuture<Void>> created = new ArrayList<>();
             for (Topic topic : topics) {
-                created.add(admin.createTopic(new NewTopic(
-                        topic.name(), topic.partitions(), (short) -1, List.of(), topic.settings(), false)));
+                created.add(admin.createTopic(
+                        new NewTopic(topic.name(), topic.partitions(), replicas, List.of(), topic.settings(), false)));
             }
             for (int i = 0; i < created.size(); i++) {
                 try {
@@ -240,8 +242,17 @@ final class RunningCluster implements EmbeddedCluster {
             awaitAll(
                     "it does not catch up",
                     image -> image.isLive(broker)
+                            && image.topics().keySet().containsAll(storedTopics())
                             && partitions(image).allMatch(partition -> !needs(partition, broker, image)));
         });
+    }
+
+    /** The first broker to return learns of the topics a moment after its start. */
+    private List<String> storedTopics() {
+        return CompletableFuture.supplyAsync(
+                        () -> tree.children(StorePaths.TOPICS),
+                        storeLoop.loops().get(0))
+                .join();
     }
 
     /** Whether a partition is about to take a broker back: into its ISR, or as the leader that it lacks. */

@@ -7,8 +7,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 
 /**
- * Maps a file with the JDK alone, for a JVM in which Chronicle cannot run. From Java 22 on, closing unmaps it; before
- * that, the collector does.
+ * Maps a file with the JDK alone, for a JVM in which Chronicle cannot run. Java 22 and later can unmap it when it is closed;
+ * otherwise the collector does.
  */
 final class BufferMapping implements Mapping {
 
@@ -18,11 +18,15 @@ final class BufferMapping implements Mapping {
     private final ByteBuffer bytes;
     private final AutoCloseable arena;
 
-    /** Takes the channel over, also if it fails. */
-    BufferMapping(FileChannel channel, long capacityBytes) throws IOException {
+    /**
+     * Takes the channel over, also if it fails.
+     *
+     * @param isSurelyClosed false leaves the mapping to the collector, which frees it without a call of {@link #close}
+     */
+    BufferMapping(FileChannel channel, long capacityBytes, boolean isSurelyClosed) throws IOException {
         this.channel = channel;
         try {
-            if (Runtime.version().feature() < FIRST_JAVA_WITH_ARENAS) {
+            if (!isSurelyClosed || Runtime.version().feature() < FIRST_JAVA_WITH_ARENAS) {
                 this.arena = () -> {};
                 this.bytes = channel.map(MapMode.READ_WRITE, 0, capacityBytes);
             } else {

@@ -87,7 +87,7 @@ public final class FileDisk implements Disk {
                     capacityBytes,
                     () -> ALLOWS_UNSAFE && opened == null
                             ? new ChronicleMapping(file, capacityBytes)
-                            : new BufferMapping(channel(file, Access.WRITE), capacityBytes));
+                            : new BufferMapping(channel(file, Access.WRITE), capacityBytes, opened == null));
         } catch (IOException e) {
             throw DiskErrors.translate(file.toString(), e);
         }

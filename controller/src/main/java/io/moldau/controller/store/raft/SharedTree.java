@@ -36,6 +36,12 @@ public final class SharedTree {
         return new Session(loop);
     }
 
+    /** The names below a node, none if it does not exist. On the tree's loop. */
+    public List<String> children(String path) {
+        Outcome<List<String>> names = tree.children(path);
+        return names.isDone() ? names.value() : List.of();
+    }
+
     private final class Session implements MetadataStore {
         private final Loop loop;
         private volatile long id;
