@@ -229,7 +229,10 @@ final class LocalBroker implements RunningBroker {
         try {
             MetaProperties found = MetaProperties.read(FileDisk.at(logDirectory));
             return found == null ? null : found.clusterId();
-        } catch (IOException | MalformedFileException e) {
+        } catch (MalformedFileException e) {
+            // As that of a KRaft node is. Before ZooKeeper writes into the directory.
+            throw new StartupException(logDirectory + ": " + e.getMessage(), e);
+        } catch (IOException e) {
             return null; // the broker reports a directory that it cannot read
         }
     }

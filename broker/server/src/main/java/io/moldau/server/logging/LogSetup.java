@@ -108,8 +108,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("org.apache.zookeeper.server.ServerCnxnFactory").setLevel(Level.ERROR);
         // It warns of a connection timeout above the session timeout, which a start on a busy machine needs.
         context.getLogger("org.apache.curator.CuratorZookeeperClient").setLevel(Level.ERROR);
-        // It warns in a container without a network card, and then names its channels by chance.
-        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+        context.getLogger(StderrLogs.NETTY_WITHOUT_CARD).setLevel(Level.ERROR);
     }
 
     private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String target) {

@@ -21,6 +21,9 @@ public final class StderrLogs implements SLF4JServiceProvider {
 
     private static final String PROVIDER = "slf4j.provider";
 
+    /** It warns in a container without a network card, and then names its channels by chance. */
+    static final String NETTY_WITHOUT_CARD = "io.netty.util.internal.MacAddressUtil";
+
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final MDCAdapter contexts = new NOPMDCAdapter();
     private final ILoggerFactory loggers = name -> new StderrLogger(name, System.err);
@@ -106,7 +109,7 @@ public final class StderrLogs implements SLF4JServiceProvider {
 
         @Override
         public boolean isWarnEnabled() {
-            return true;
+            return !name.equals(NETTY_WITHOUT_CARD);
         }
 
         @Override
