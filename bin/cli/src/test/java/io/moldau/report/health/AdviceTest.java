@@ -5,10 +5,14 @@ import static io.moldau.report.health.DescribedCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.Probe;
+import io.moldau.config.ConfigSource;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarm.Level;
 import io.moldau.report.health.Facts.LaggingReplica;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,5 +114,19 @@ class AdviceTest {
         assertThat(found(DiskCheck.DISK_ALMOST_FULL).remedy())
                 .contains("topic orders")
                 .doesNotContain("retention");
+    }
+
+    @Test
+    void groupsDoNotWaitForMoreBrokersOfMoldau() {
+        cluster.topics.remove("__consumer_offsets");
+        for (int id : cluster.brokerSettings.keySet()) {
+            cluster.set(id, "offsets.topic.replication.factor", "5", ConfigSource.STATIC_BROKER_CONFIG);
+            cluster.probes.put(
+                    id,
+                    new Probe.Answered(
+                            id, "c", 1, Map.of((int) ApiKey.DESCRIBE_BROKER.id(), new Probe.Versions(0, 0)), 0L, 1));
+        }
+
+        assertThat(found(SetupCheck.INTERNAL_TOPIC_IMPOSSIBLE).problem()).endsWith("will get only 3 replicas");
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
@@ -121,6 +122,14 @@ public record Facts(
     /** Whether the broker answers, although it is not registered. */
     boolean runsOutside(int broker) {
         return !isLive(broker) && probes.get(broker) instanceof Probe.Answered;
+    }
+
+    /** Whether each broker has answered as Moldau does. */
+    boolean isAllMoldau() {
+        return !probes.isEmpty()
+                && probes.values().stream()
+                        .allMatch(probe -> probe instanceof Probe.Answered answered
+                                && answered.apis().containsKey((int) ApiKey.DESCRIBE_BROKER.id()));
     }
 
     /**

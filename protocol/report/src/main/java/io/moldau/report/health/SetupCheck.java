@@ -58,7 +58,19 @@ enum SetupCheck implements Check {
                         boolean exists = !topics(facts, each -> each.name().equals(topic))
                                 .isEmpty();
                         long wanted = facts.settings().ofAnyBroker(key, 0);
-                        if (!exists && wanted > brokers) {
+                        if (exists || wanted <= brokers) {
+                            return;
+                        } else if (facts.isAllMoldau()) {
+                            // Moldau creates the topic on the brokers that there are.
+                            if (brokers > 1) {
+                                findings.add(
+                                        RISK,
+                                        key + "=" + wanted + ", but " + topic + " will get only " + brokers
+                                                + " replicas",
+                                        "it keeps that number when more brokers join",
+                                        "start all brokers before the first group or transaction");
+                            }
+                        } else {
                             findings.add(
                                     DEGRADED,
                                     key + "=" + wanted + ", but there are " + brokers + " brokers: " + topic
