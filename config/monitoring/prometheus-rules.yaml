@@ -65,7 +65,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "ZooKeeper takes {{ $value }} ms for half of the requests of {{ $labels.instance }}"
-          action: "Look at the disks and the load of the ZooKeeper servers"
+          action: "Look at the disks and the load of the ZooKeeper servers, or of the voters of the quorum"
 
   - name: quorum
     rules:
