@@ -79,9 +79,10 @@
     <palantir.version>2.103.0</palantir.version>
 
     <!-- What Chronicle Bytes and Netty's direct buffers need; the launcher's jar manifest carries the same. -->
-    <jvm.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
+    <jvm.flags>${new.jvm.flags} --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true</jvm.flags>
     <!-- When the libraries get their jars of sources and Javadoc. -->
     <library.jars.phase>package</library.jars.phase>
+    <new.jvm.flags/>
     <test.heap>512m</test.heap>
     <!-- In the jars of libraries. -->
     <licence.files>**/LICENSE*,**/NOTICE*,**/license*,**/notice*</licence.files>
@@ -189,6 +190,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>javax.servlet</groupId><artifactId>javax.servlet-api</artifactId><version>3.1.0</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>${spotbugs-annotations.version}</version></dependency>
 
@@ -448,6 +450,16 @@
       <modules>
         <module>.ci/analysis</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- As in bin/moldau and its jar's manifest. -->
+      <id>new-jvm</id>
+      <activation>
+        <jdk>[23,)</jdk>
+      </activation>
+      <properties>
+        <new.jvm.flags>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</new.jvm.flags>
+      </properties>
     </profile>
     <profile>
       <id>image</id>

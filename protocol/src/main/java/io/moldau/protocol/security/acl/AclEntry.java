@@ -19,7 +19,7 @@ public record AclEntry(String principal, String host, AclOperation operation, Pe
     /**
      * The entry in a request or response.
      *
-     * @throws ApiException INVALID_REQUEST for an unknown code
+     * @throws io.moldau.protocol.api.ApiException INVALID_REQUEST for an unknown code
      */
     public static AclEntry of(String principal, String host, byte operation, byte permission) {
         return new AclEntry(

@@ -23,7 +23,7 @@ public record ResourcePattern(ResourceType type, String name, PatternType patter
     /**
      * The pattern in a request or response.
      *
-     * @throws ApiException INVALID_REQUEST for an unknown code
+     * @throws io.moldau.protocol.api.ApiException INVALID_REQUEST for an unknown code
      */
     public static ResourcePattern of(byte type, String name, byte patternType) {
         return new ResourcePattern(
