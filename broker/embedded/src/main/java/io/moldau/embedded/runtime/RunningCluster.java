@@ -68,6 +68,7 @@ final class RunningCluster implements EmbeddedCluster {
 
     static EmbeddedCluster start(Plan plan) {
         ClusterThreads threads = new ClusterThreads();
+        CompletableFuture<Boolean> unused = threads.start(Preloading::run);
         try {
             return threads.call("start the cluster", () -> start(plan, threads));
         } catch (IllegalStateException e) {

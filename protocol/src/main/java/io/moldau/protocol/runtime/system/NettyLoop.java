@@ -22,7 +22,10 @@ public final class NettyLoop implements Loop {
 
     private static final Logger LOG = LoggerFactory.getLogger(NettyLoop.class);
 
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    /** Loaded with the first reading, which a client or an embedded broker never takes. */
+    private static final class Threads {
+        static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
+    }
 
     private final String name;
     private final EventLoop eventLoop;
@@ -80,7 +83,9 @@ public final class NettyLoop implements Loop {
     @Override
     public long busyNs() {
         return eventLoop instanceof SingleThreadEventExecutor thread
-                ? Math.max(0, THREADS.getThreadCpuTime(thread.threadProperties().id()))
+                ? Math.max(
+                        0,
+                        Threads.BEAN.getThreadCpuTime(thread.threadProperties().id()))
                 : 0;
     }
 
