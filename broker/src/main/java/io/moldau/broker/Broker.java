@@ -50,6 +50,7 @@ public final class Broker {
     private final RelationGraph relations;
     private final SocketServer server;
     private final Monitoring monitoring;
+    private final List<Part> parts;
     private volatile List<Endpoint> advertised = List.of();
 
     Broker(
@@ -75,7 +76,7 @@ public final class Broker {
         TransactionGraph transactions = new TransactionGraph(context, partitions, control);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation());
         // The catalog lists the relations in this order.
-        List<Part> parts = new ArrayList<>(List.of(
+        this.parts = new ArrayList<>(List.of(
                 security,
                 control,
                 replication,
@@ -107,7 +108,6 @@ public final class Broker {
         NetworkGraph network = NetworkGraph.of(context, dispatcher, quorum, partitions, metrics);
         this.server = network.server();
         parts.add(network);
-        parts.forEach(part -> part.addMetrics(metrics));
         relations.catalog().registerFixed(() -> offers(parts, Part::relations));
     }
 
@@ -124,7 +124,15 @@ public final class Broker {
      *     java.io.IOException} that says what prevents the start
      */
     public static CompletableFuture<Broker> start(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
-        return Startup.run(config, ports, created);
+        return Startup.run(config, ports, broker -> {
+            broker.parts.forEach(part -> part.addMetrics(broker.monitoring.metrics()));
+            created.accept(broker);
+        });
+    }
+
+    /** {@link #start Starts} a broker whose metrics nobody reads, as in a test: naming them slows a cold start. */
+    public static CompletableFuture<Broker> startWithoutMetrics(BrokerConfig config, BrokerPorts ports) {
+        return Startup.run(config, ports, broker -> {});
     }
 
     /** The progress of opening the logs, which may need recovery. */

@@ -81,7 +81,7 @@ final class RunningBroker {
                 new NoLevels(),
                 List.of("broker " + config.brokerId()),
                 new Alarms());
-        this.started = Broker.start(config, ports, created -> {});
+        this.started = Broker.startWithoutMetrics(config, ports);
     }
 
     /** While its loops end, a broker's work fails in ways that a process never sees. */
