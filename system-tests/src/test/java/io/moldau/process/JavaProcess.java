@@ -80,6 +80,10 @@ public final class JavaProcess implements Program {
         }
         line.addAll(LIGHT);
         line.addAll(ENGLISH);
+        if (Runtime.version().feature() >= 23) {
+            // As the launcher and its jar have it.
+            line.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
+        }
         if (jvmOptions.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
             line.add("-XX:+UseSerialGC");
         }

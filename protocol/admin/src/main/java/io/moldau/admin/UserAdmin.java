@@ -24,7 +24,7 @@ public interface UserAdmin {
     /**
      * Sets and deletes credentials of one user, all or none. Connections that have authenticated stay open.
      *
-     * @throws ApiException at once if a password is empty or its iterations are out of bounds
+     * @throws io.moldau.protocol.api.ApiException at once if a password is empty or its iterations are out of bounds
      */
     CompletableFuture<Void> alter(String user, List<Password> set, Set<ScramMechanism> deleted);
 }

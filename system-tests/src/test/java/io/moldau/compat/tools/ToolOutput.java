@@ -106,6 +106,10 @@ record ToolOutput(List<String> lines, int exitCode) {
             String[] parts = same.split("(?<= are )", 2);
             return parts[0] + Arrays.stream(parts[1].split(", ", -1)).sorted().collect(Collectors.joining(", "));
         }
+        // Kafka's verifiable clients order some fields by reflection; ours print the order of Java 17.
+        if (Runtime.version().feature() > 17 && same.startsWith("{\"timestamp\"")) {
+            return Arrays.stream(same.split("[{},]", -1)).sorted().collect(Collectors.joining(","));
+        }
         return same;
     }
 
