@@ -52,6 +52,10 @@ spec:
             - {name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data/logs}
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
+            # Safer than Kafka's defaults: a typo makes no topic, and a wrong clock does not stop retention.
+            - {name: KAFKA_AUTO_CREATE_TOPICS_ENABLE, value: "false"}
+            - {name: KAFKA_LOG_MESSAGE_TIMESTAMP_AFTER_MAX_MS, value: "3600000"}
+            - {name: KAFKA_REPLICA_LAG_TIME_MAX_MS, value: "10000"}
             # This port has no login, so it shows no records.
             - {name: KAFKA_MOLDAU_HTTP_HOST, value: 0.0.0.0}
             - {name: KAFKA_MOLDAU_HTTP_PORT, value: "9644"}

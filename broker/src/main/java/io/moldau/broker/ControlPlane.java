@@ -37,6 +37,7 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ControlConfig;
+import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
 import io.moldau.controller.policy.LeaderPolicy;
@@ -104,10 +105,7 @@ final class ControlPlane implements Part {
                 id,
                 broker.clusterId(),
                 policy(config.control()),
-                Map.of(
-                        InternalTopics.OFFSETS, config.topicCreation().offsets().maxReplicationFactor(),
-                        InternalTopics.TRANSACTIONS,
-                                config.topicCreation().transactions().maxReplicationFactor()),
+                growingTopics(config.topicCreation()),
                 ports.alarms()));
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
@@ -230,5 +228,14 @@ final class ControlPlane implements Part {
         } else {
             done.run();
         }
+    }
+
+    /** The replication factor of each topic to which the controller adds replicas as brokers join. */
+    private static Map<String, Integer> growingTopics(TopicCreationConfig config) {
+        return config.growsInternal()
+                ? Map.of(
+                        InternalTopics.OFFSETS, config.offsets().maxReplicationFactor(),
+                        InternalTopics.TRANSACTIONS, config.transactions().maxReplicationFactor())
+                : Map.of();
     }
 }

@@ -45,9 +45,11 @@ final class TransactionGraph implements Part {
         this.broker = broker;
         this.lookup = new TransactionCoordinatorLookup(ports.store(), broker::image);
         broker.metadata().listen(lookup::onImage);
-        broker.metadata()
-                .listen(new MinIsrIncrease(
-                        ports.store(), config.topicCreation().transactions().minIsr())::onImage);
+        if (config.topicCreation().growsInternal()) {
+            broker.metadata()
+                    .listen(new MinIsrIncrease(
+                            ports.store(), config.topicCreation().transactions().minIsr())::onImage);
+        }
         allowVersion(config);
         broker.configs().broker().listen(this::allowVersion);
         this.verifier = new TransactionVerifier(

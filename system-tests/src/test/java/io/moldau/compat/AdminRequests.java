@@ -48,9 +48,6 @@ final class AdminRequests {
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
 
-    /** Keys with the default of Kafka 4: with that of 3.9, one record with a future timestamp stops retention. */
-    private static final Set<String> SAFER_DEFAULTS = Set.of("message.timestamp.after.max.ms");
-
     private final List<AdminRequest> requests = new ArrayList<>();
 
     static List<AdminRequest> all() {
@@ -504,7 +501,6 @@ final class AdminRequests {
         Config config = at(admin.describeConfigs(List.of(resource)).all().get(), resource);
         Map<String, String> entries = new TreeMap<>();
         config.entries().forEach(entry -> entries.put(entry.name(), values ? entry(entry) : ""));
-        entries.keySet().removeAll(SAFER_DEFAULTS);
         return entries.toString();
     }
 

@@ -54,6 +54,10 @@ public final class BrokerProcess implements AutoCloseable {
         settings.put("listeners", "PLAINTEXT://" + bootstrap());
         settings.put("log.dirs", data().toString());
         settings.put("auto.create.topics.enable", "false");
+        if (kind == BrokerKind.MOLDAU) {
+            // As in the shipped file: a test waits less for a follower to leave the ISR.
+            settings.put("replica.lag.time.max.ms", "10000");
+        }
         // Requests change threads on any machine, however few cores it has.
         settings.put("num.network.threads", "2");
         settings.put("offsets.topic.replication.factor", "1");

@@ -44,7 +44,7 @@ public final class SimNode {
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("zookeeper.connect", "zookeeper:2181"),
             Map.entry("log.dirs", "/data"),
-            Map.entry("auto.create.topics.enable", "true"),
+            Map.entry("moldau.internal.topics.grow", "true"),
             Map.entry("num.partitions", "2"),
             Map.entry("default.replication.factor", "3"),
             Map.entry("min.insync.replicas", MIN_ISR),

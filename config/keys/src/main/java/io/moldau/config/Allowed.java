@@ -48,6 +48,9 @@ public final class Allowed {
         public String describe() {
             int dots = text.indexOf("..");
             String lowText = text.substring(0, dots);
+            if (lowText.isEmpty()) {
+                return "at most " + text.substring(dots + 2);
+            }
             return high == Double.POSITIVE_INFINITY
                     ? "at least " + lowText
                     : "between " + lowText + " and " + text.substring(dots + 2);
@@ -87,7 +90,7 @@ public final class Allowed {
         }
         String high = text.substring(dots + 2);
         return new Range(
-                Double.parseDouble(text.substring(0, dots)),
+                dots == 0 ? Double.NEGATIVE_INFINITY : Double.parseDouble(text.substring(0, dots)),
                 high.isEmpty() ? Double.POSITIVE_INFINITY : Double.parseDouble(high),
                 text);
     }

@@ -82,6 +82,9 @@ public record BrokerConfig(
 
     /** Describes topic defaults that are individually valid but contradict each other; empty if there are none. */
     public Optional<String> contradiction() {
+        if (settings.getLong("log.retention.ms") == 0) {
+            return Optional.of("log.retention.minutes or log.retention.hours is 0: must be -1 or at least 1");
+        }
         return settings.orderProblem("log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
     }
 

@@ -22,6 +22,11 @@ final class ConfigValidation {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
     private static final Pattern UNUSUAL = Pattern.compile("[^ -~]");
+
+    /** The keys that protect something, and Moldau's own. */
+    private static final Pattern ALWAYS_EXACT = Pattern.compile(
+            "\\b(ssl|sasl|security|authorizer|acl|super|principal|policy\\.class|moldau)\\b|^quorum\\.");
+
     private static final String LISTENER = "listener.name.";
 
     private final List<String> problems = new ArrayList<>();
@@ -55,7 +60,8 @@ final class ConfigValidation {
 
     /**
      * Checks each value against its key. An unknown name is a warning, as it may belong to a plug-in. If it resembles a
-     * key it is a problem: Kafka ignores it, and its users learn of the typo when the default has done its harm.
+     * key it is a problem: Kafka ignores it, and its users learn of the typo when the default has done its harm. Only
+     * a file that Kafka may have run with gets a warning for that, unless the key protects something.
      */
     void values(KeyTable table, Map<String, String> values) {
         new TreeMap<>(values).forEach((name, value) -> {
@@ -65,7 +71,7 @@ final class ConfigValidation {
                 warning(name + ": no config provider has a value for " + variable.group());
             }
             if (key == null) {
-                unknown(table, name);
+                unknown(table, name, table == KeyTable.broker() && values.containsKey("zookeeper.connect"));
                 return;
             }
             String lower = name.toLowerCase(Locale.ROOT);
@@ -94,7 +100,8 @@ final class ConfigValidation {
         }
     }
 
-    private void unknown(KeyTable table, String name) {
+    /** @param mayBeKafkas whether Kafka may have run with these properties, and so without the key that is meant */
+    private void unknown(KeyTable table, String name, boolean mayBeKafkas) {
         if (table == KeyTable.broker() && KeyTable.topic().find(name) != null) {
             warning(name + " is a key of topics and has no effect on a broker" + brokerWide(name));
         } else if (table == KeyTable.broker() && name.startsWith("authorizer.zookeeper.")) {
@@ -103,7 +110,8 @@ final class ConfigValidation {
             // Producers and consumers often share a file.
             Optional<String> meant = KeyTable.isKnown(name) ? Optional.empty() : meant(table, name);
             meant.ifPresentOrElse(
-                    near -> problem(visible(name) + " is not a known key; did you mean " + near + "?"),
+                    near -> (mayBeKafkas && !ALWAYS_EXACT.matcher(near).find() ? warnings : problems)
+                            .add(visible(name) + " is not a known key; did you mean " + near + "?"),
                     () -> warning(name + " is not a known key"));
         }
     }

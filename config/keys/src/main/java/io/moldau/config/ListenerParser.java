@@ -37,7 +37,8 @@ final class ListenerParser {
             validation.problem("listener.security.protocol.map=" + pair
                     + ": must be NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
         } else if (protocols.put(upper(pair.substring(0, colon)), protocol) != null) {
-            validation.problem("listener.security.protocol.map=" + pair + ": this listener is mapped twice");
+            validation.warning("listener.security.protocol.map=" + pair
+                    + ": this listener is mapped twice; the last protocol counts");
         }
     }
 

@@ -40,6 +40,8 @@ public record TopicConfig(
     private static final String COMPRESSION = "compression.type";
     private static final String MIN_LAG = "min.compaction.lag.ms";
     private static final String MAX_LAG = "max.compaction.lag.ms";
+    private static final List<String> TIERING =
+            List.of("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable");
     private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
@@ -118,7 +120,7 @@ public record TopicConfig(
         List<String> problems = new ArrayList<>();
         overrides.forEach((name, value) -> problemOf(name, value).ifPresent(problems::add));
         if (problems.isEmpty()) {
-            contradictionIn(overrides, broker).ifPresent(problems::add);
+            problems.addAll(contradictionsIn(overrides, broker));
         }
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
@@ -156,10 +158,23 @@ public record TopicConfig(
      * there are none, and if the broker's settings alone contradict each other.
      */
     public static Optional<String> contradictionIn(Map<String, String> overrides, BrokerConfig broker) {
-        return overrides.containsKey(MIN_LAG) || overrides.containsKey(MAX_LAG)
-                ? Settings.ofTopic(valid(overrides, ignored -> {}), broker.settings())
-                        .orderProblem(MIN_LAG, MAX_LAG)
-                : Optional.empty();
+        return contradictionsIn(overrides, broker).stream().findFirst();
+    }
+
+    /** Like {@link #contradictionIn}, with one line for each contradiction. */
+    public static List<String> contradictionsIn(Map<String, String> overrides, BrokerConfig broker) {
+        List<String> found = new ArrayList<>();
+        if (overrides.containsKey(MIN_LAG) || overrides.containsKey(MAX_LAG)) {
+            Settings.ofTopic(valid(overrides, ignored -> {}), broker.settings())
+                    .orderProblem(MIN_LAG, MAX_LAG)
+                    .ifPresent(found::add);
+        }
+        for (String name : TIERING) {
+            if (KeyTable.topic().get(name).findIn(overrides) instanceof Boolean isOn && isOn) {
+                found.add(name + "=true: tiered storage is off on this broker, and Moldau cannot turn it on yet");
+            }
+        }
+        return found;
     }
 
     /** The value of min.insync.replicas in these overrides, if set. */
@@ -216,7 +231,7 @@ public record TopicConfig(
                         settings.getLong("file.delete.delay.ms")),
                 new Retention(
                         cleanup.contains("delete"),
-                        unconfirmed ? -1 : settings.getLong("retention.ms"),
+                        unconfirmed ? -1 : Math.max(-1, settings.getLong("retention.ms")),
                         unconfirmed ? -1 : settings.getLong("retention.bytes")),
                 new Compaction(
                         cleanup.contains("compact"),
@@ -227,8 +242,8 @@ public record TopicConfig(
                 new Flush(settings.getLong("flush.messages"), settings.getLong("flush.ms")),
                 new Timestamps(
                         settings.getString("message.timestamp.type").equals("LogAppendTime"),
-                        timestampLimit(settings, "message.timestamp.before.max.ms"),
-                        timestampLimit(settings, "message.timestamp.after.max.ms")),
+                        timestampLimit(settings, broker, "message.timestamp.before.max.ms"),
+                        timestampLimit(settings, broker, "message.timestamp.after.max.ms")),
                 new Throttled(
                         ThrottledReplicas.of(settings.getList("leader.replication.throttled.replicas")),
                         ThrottledReplicas.of(settings.getList("follower.replication.throttled.replicas"))),
@@ -245,10 +260,12 @@ public record TopicConfig(
         return cleanup.contains("compact") ? Math.min(maxAgeMs, settings.getLong(MAX_LAG)) : maxAgeMs;
     }
 
-    /** The older key sets both limits, unless the newer keys are set. */
-    private static long timestampLimit(Settings settings, String name) {
-        boolean older = settings.entry(KeyTable.topic().get(name)).isDefault()
-                && !settings.entry(KeyTable.topic().get(TIMESTAMP_DIFFERENCE)).isDefault();
-        return settings.getLong(older ? TIMESTAMP_DIFFERENCE : name);
+    /** The older key takes the place of a newer one that is unlimited: first among the broker's keys, then the topic's. */
+    private static long timestampLimit(Settings settings, BrokerConfig broker, String name) {
+        long limit = settings.getLong(name);
+        if (limit == Long.MAX_VALUE && !settings.isSet(name)) {
+            limit = broker.settings().getLong("log." + TIMESTAMP_DIFFERENCE);
+        }
+        return limit == Long.MAX_VALUE ? settings.getLong(TIMESTAMP_DIFFERENCE) : limit;
     }
 }

@@ -6,6 +6,7 @@ package io.moldau.config;
  * @param autoCreate whether a metadata request for an unknown topic may create it
  * @param offsets the settings of {@code __consumer_offsets}
  * @param transactions the settings of {@code __transaction_state}
+ * @param growsInternal whether these two start with fewer replicas while too few brokers are live, and gain them later
  */
 public record TopicCreationConfig(
         int partitions,
@@ -13,7 +14,22 @@ public record TopicCreationConfig(
         boolean autoCreate,
         boolean deletable,
         Internal offsets,
-        Internal transactions) {
+        Internal transactions,
+        boolean growsInternal) {
+
+    /** The key of {@link #growsInternal}. */
+    public static final String GROW = "moldau.internal.topics.grow";
+
+    /** With internal topics that grow. */
+    public TopicCreationConfig(
+            int partitions,
+            short replicationFactor,
+            boolean autoCreate,
+            boolean deletable,
+            Internal offsets,
+            Internal transactions) {
+        this(partitions, replicationFactor, autoCreate, deletable, offsets, transactions, true);
+    }
 
     /**
      * The settings of an internal topic when it is created.
@@ -38,6 +54,7 @@ public record TopicCreationConfig(
                         settings.getInt("transaction.state.log.num.partitions"),
                         settings.getInt("transaction.state.log.replication.factor"),
                         settings.getInt("transaction.state.log.min.isr"),
-                        settings.getInt("transaction.state.log.segment.bytes")));
+                        settings.getInt("transaction.state.log.segment.bytes")),
+                settings.isSet(GROW) ? settings.getBoolean(GROW) : !settings.isSet("zookeeper.connect"));
     }
 }

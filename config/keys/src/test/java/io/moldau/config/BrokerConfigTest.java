@@ -21,7 +21,7 @@ class BrokerConfigTest {
 
         assertThat(config.zooKeeper().embedded()).isTrue();
         assertThat(config.zooKeeper().connectionTimeoutMs()).isEqualTo(120_000);
-        assertThat(config.storage().directories()).containsExactly("data");
+        assertThat(config.storage().directories()).containsExactly("/tmp/kafka-logs");
         assertThat(config.network().listeners()).hasToString("[PLAINTEXT://:9092]");
         assertThat(config.network().advertised()).isEqualTo(config.network().listeners());
         assertThat(config.network().interBrokerListener()).isEqualTo("PLAINTEXT");
@@ -29,7 +29,7 @@ class BrokerConfigTest {
                 .isEqualTo(new TopicCreationConfig(
                         1,
                         (short) 1,
-                        false,
+                        true,
                         true,
                         new TopicCreationConfig.Internal(50, 3, 1, 104857600),
                         new TopicCreationConfig.Internal(50, 3, 2, 104857600)));
@@ -313,5 +313,23 @@ class BrokerConfigTest {
         assertThat(settings.entry(KeyTable.broker().get("advertised.listeners")).value())
                 .isNull();
         assertThat(settings.entries()).noneMatch(entry -> entry.key().name().equals("group.share.enable"));
+    }
+
+    @Test
+    void valuesThatKafkaRunsWithAreAccepted() {
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "log.retention.hours", "0",
+                "log.retention.ms", "-2",
+                "metrics.recording.level", "info",
+                "listener.security.protocol.map", "PLAINTEXT:SSL,PLAINTEXT:PLAINTEXT"));
+
+        assertThat(TopicConfig.of(Map.of(), config).retention().maxAgeMs()).isEqualTo(-1);
+        assertThat(config.network().listeners().get(0).security()).isEqualTo(SecurityProtocol.PLAINTEXT);
+        assertThat(problems("log.retention.hours", "0"))
+                .singleElement()
+                .asString()
+                .contains("hours is 0");
+        assertThat(problems("log.retention.ms", "0"))
+                .containsExactly("log.retention.ms=0: must be at most -1 or at least 1");
     }
 }

@@ -24,10 +24,7 @@ class KeyTableTest {
                         entry("allow.everyone.if.no.acl.found", "unknown to Kafka"),
                         entry("authorizer.zookeeper.url", "unknown to Kafka"),
                         entry("super.users", "unknown to Kafka"),
-                        entry("auto.create.topics.enable", "true -> false"),
                         entry("controlled.shutdown.retry.backoff.ms", "5000 -> 500"),
-                        entry("log.dir", "/tmp/kafka-logs -> data"),
-                        entry("log.message.timestamp.after.max.ms", "9223372036854775807 -> 3600000"),
                         entry("moldau.coordinator.checkpoint.interval.ms", "unknown to Kafka"),
                         entry("moldau.coordinator.checkpoint.records", "unknown to Kafka"),
                         entry("moldau.audit.bytes.per.second", "unknown to Kafka"),
@@ -40,6 +37,8 @@ class KeyTableTest {
                         entry("moldau.rules.max.rows", "unknown to Kafka"),
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),
                         entry("moldau.transaction.version", "unknown to Kafka"),
+                        entry("moldau.internal.topics.grow", "unknown to Kafka"),
+                        entry("cordoned.log.dirs", "unknown to Kafka"),
                         entry("moldau.http.host", "unknown to Kafka"),
                         entry("moldau.http.messages.enable", "unknown to Kafka"),
                         entry("moldau.http.names", "unknown to Kafka"),
@@ -53,7 +52,6 @@ class KeyTableTest {
                         entry("moldau.quorum.snapshot.entries", "unknown to Kafka"),
                         entry("quorum.voters", "unknown to Kafka"),
                         entry("num.recovery.threads.per.data.dir", "1 -> 2"),
-                        entry("replica.lag.time.max.ms", "30000 -> 10000"),
                         entry("replica.socket.receive.buffer.bytes", "65536 -> -1"),
                         entry("socket.listen.backlog.size", "50 -> 4096"),
                         entry("socket.receive.buffer.bytes", "102400 -> -1"),
@@ -63,17 +61,13 @@ class KeyTableTest {
                 .filteredOn(key -> key.scope() != UpdateScope.RUNTIME_ONLY
                         && !key.name().startsWith("moldau.")
                         && !key.name().equals(QuorumConfig.VOTERS))
-                .hasSize(329 + 3);
+                .hasSize(329 + 4);
     }
 
     @Test
-    void topicKeysEqualKafkasExceptThisDefault() throws IOException {
+    void topicKeysEqualKafkas() throws IOException {
         assertThat(differences("topic", KeyTable.topic()))
-                .isEqualTo(Map.of(
-                        "message.timestamp.after.max.ms",
-                        "9223372036854775807 -> 3600000",
-                        TopicConfig.UNCONFIRMED,
-                        "unknown to Kafka"));
+                .isEqualTo(Map.of(TopicConfig.UNCONFIRMED, "unknown to Kafka"));
         assertThat(KeyTable.topic().keys()).hasSize(36 + 1);
     }
 

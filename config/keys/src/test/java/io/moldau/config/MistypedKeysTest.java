@@ -3,7 +3,9 @@ package io.moldau.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,5 +37,16 @@ class MistypedKeysTest {
     @ValueSource(strings = {"My.Plugin.Setting", "KAFKA_HEAP_OPTS", "listener.name.ssl.my.plugin.setting"})
     void theKeyOfAPlugInIsOnlyAWarning(String name) {
         assertThat(BrokerConfig.of(Map.of(name, "1")).warnings()).containsExactly(name + " is not a known key");
+    }
+
+    @Test
+    void aFileThatKafkaRunsWithStartsUnlessTheKeyProtects() {
+        assertThat(BrokerConfig.of(Map.of("zookeeper.connect", "z:2181", "delete.topic.enabled", "true"))
+                        .warnings())
+                .containsExactly("delete.topic.enabled is not a known key; did you mean delete.topic.enable?");
+        for (String typed : List.of("authoriser.class.name", "ssl.clinet.auth", "super.user", "quorum.voter")) {
+            assertThatThrownBy(() -> BrokerConfig.of(Map.of("zookeeper.connect", "z:2181", typed, "x")))
+                    .hasMessageContaining(typed + " is not a known key");
+        }
     }
 }

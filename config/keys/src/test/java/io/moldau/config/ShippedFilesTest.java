@@ -30,7 +30,7 @@ class ShippedFilesTest {
         List<String> keys =
                 lines.stream().filter(line -> line.matches("#?[a-z.]+=.*")).toList();
 
-        assertThat(keys).hasSizeLessThanOrEqualTo(15);
+        assertThat(keys).hasSizeLessThanOrEqualTo(16);
         for (String key : keys) {
             assertThat(lines.get(lines.indexOf(key) - 1)).as("above " + key).startsWith("# ");
             assertThat(KeyTable.broker().find(key.replaceAll("^#|=.*", "")))
@@ -40,9 +40,13 @@ class ShippedFilesTest {
     }
 
     @Test
-    void serverPropertiesContainsTheDefaults() throws IOException {
+    void serverPropertiesContainsTheDefaultsAndSaferValues() throws IOException {
         Properties shown = load("server.properties");
         shown.keySet().removeAll(List.of("broker.id", "advertised.listeners", "log.dirs"));
+        assertThat(shown.remove("auto.create.topics.enable")).isEqualTo("false");
+        assertThat(shown.remove("log.message.timestamp.after.max.ms")).isEqualTo("3600000");
+        assertThat(shown.remove("replica.lag.time.max.ms")).isEqualTo("10000");
+        assertThat(shown.remove(TopicCreationConfig.GROW)).isEqualTo("true");
 
         for (String name : shown.stringPropertyNames()) {
             assertThat(shown.getProperty(name))

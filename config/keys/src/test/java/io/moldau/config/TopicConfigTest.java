@@ -23,7 +23,7 @@ class TopicConfigTest {
         assertThat(topic.segments().maxBytes()).isEqualTo(2000);
         assertThat(topic.retention()).isEqualTo(new TopicConfig.Retention(true, 3_600_000, -1));
         assertThat(topic.segments().maxAgeMs()).isEqualTo(604_800_000);
-        assertThat(topic.timestamps()).isEqualTo(new TopicConfig.Timestamps(false, Long.MAX_VALUE, 3_600_000));
+        assertThat(topic.timestamps()).isEqualTo(new TopicConfig.Timestamps(false, Long.MAX_VALUE, Long.MAX_VALUE));
         assertThat(topic.flush()).isEqualTo(new TopicConfig.Flush(Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
@@ -128,6 +128,20 @@ class TopicConfigTest {
                 Map.of("message.timestamp.difference.max.ms", "7", "message.timestamp.after.max.ms", "8"), DEFAULTS);
 
         assertThat(topic.timestamps()).isEqualTo(new TopicConfig.Timestamps(false, 7, 8));
+    }
+
+    @Test
+    void theDeprecatedTimestampLimitTakesThePlaceOfUnlimitedOnes() {
+        BrokerConfig broker = BrokerConfig.of(Map.of("log.message.timestamp.difference.max.ms", "9"));
+        TopicConfig topic = TopicConfig.of(
+                Map.of(
+                        "message.timestamp.difference.max.ms",
+                        "7",
+                        "message.timestamp.after.max.ms",
+                        "" + Long.MAX_VALUE),
+                broker);
+
+        assertThat(topic.timestamps()).isEqualTo(new TopicConfig.Timestamps(false, 9, 7));
     }
 
     @Test

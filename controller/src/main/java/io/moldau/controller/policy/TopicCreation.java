@@ -1,6 +1,5 @@
 package io.moldau.controller.policy;
 
-import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ClusterChange.ConfigSet;
 import io.moldau.controller.cluster.ClusterChange.TopicSet;
@@ -20,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -138,7 +136,6 @@ public final class TopicCreation {
                             + " bytes together");
         }
         return (topic.assignments().isEmpty() ? checkCounts(topic) : checkAssignments(topic))
-                .or(() -> checkMinInSync(topic))
                 .or(() -> TransactionSize.problemOf("the settings", ConfigNode.encode(topic.configs()))
                         .map(problem -> new Rejection(ErrorCode.INVALID_CONFIG, problem)));
     }
@@ -176,21 +173,6 @@ public final class TopicCreation {
         }
         return ReplicaPlacement.problemOf(new TreeMap<>(assignments).values(), image)
                 .map(problem -> new Rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem));
-    }
-
-    /** A topic with fewer replicas than {@code min.insync.replicas} would reject every write with acks=all. */
-    private Optional<Rejection> checkMinInSync(NewTopic topic) {
-        OptionalInt minInSync = TopicConfig.minInSyncReplicas(topic.configs());
-        int replicas = topic.assignments().values().stream()
-                .findFirst()
-                .map(List::size)
-                .orElse(topic.replicationFactor());
-        return minInSync.isPresent() && minInSync.getAsInt() > replicas
-                ? reject(
-                        ErrorCode.INVALID_CONFIG,
-                        "min.insync.replicas=" + minInSync.getAsInt() + " can never be met with " + replicas
-                                + " replicas")
-                : Optional.empty();
     }
 
     private Map<Integer, Assignment> assign(NewTopic topic) {

@@ -91,10 +91,7 @@ class TopicCreationTest {
                 Arguments.of(assigned(Map.of(0, List.of(1, 1))), ErrorCode.INVALID_REPLICA_ASSIGNMENT),
                 Arguments.of(assigned(Map.of(0, List.of(9))), ErrorCode.INVALID_REPLICA_ASSIGNMENT),
                 Arguments.of(assigned(Map.of(0, List.of(1), 1, List.of(1, 2))), ErrorCode.INVALID_REPLICA_ASSIGNMENT),
-                Arguments.of(new NewTopic("t", 1, -1, Map.of(0, List.of(1)), Map.of()), ErrorCode.INVALID_REQUEST),
-                Arguments.of(
-                        new NewTopic("t", 1, 1, Map.of(), Map.of("min.insync.replicas", "2")),
-                        ErrorCode.INVALID_CONFIG));
+                Arguments.of(new NewTopic("t", 1, -1, Map.of(0, List.of(1)), Map.of()), ErrorCode.INVALID_REQUEST));
     }
 
     @ParameterizedTest

@@ -16,11 +16,13 @@ import io.moldau.report.health.FactCollector;
 import io.moldau.report.health.Facts;
 import io.moldau.report.health.Finding;
 import io.moldau.report.health.MachineFacts;
+import io.moldau.report.health.Severity;
 import io.moldau.report.health.ZooKeeperFacts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Option;
         description = {
             "Examines the cluster from this machine, as a client sees it. For each thing that is wrong,",
             "or will go wrong, it says what it is, why it matters and what to do. It changes nothing.",
+            "Advice names a safer setting, and does not count as a finding.",
             "Exit code: 0 without findings, 1 with findings or if the cluster cannot be reached."
         })
 public final class Doctor extends ClusterCommand {
@@ -66,9 +69,13 @@ public final class Doctor extends ClusterCommand {
             ZkEnsemble ensemble = zooKeeper.ensemble();
             ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
-            List<Finding> findings = Check.examine(facts.with(nodes, machine), Check.all());
+            List<Finding> findings = new ArrayList<>(Check.examine(facts.with(nodes, machine), Check.all()));
+            List<Finding> advice = findings.stream()
+                    .filter(finding -> finding.severity() == Severity.ADVICE)
+                    .toList();
+            findings.removeAll(advice);
             collector.gaps().forEach(gap -> console.err().println("moldau: " + gap));
-            print(facts, findings, collector.gaps());
+            print(facts, findings, advice, collector.gaps());
             return findings.isEmpty() ? 0 : 1;
         }
     }
@@ -85,14 +92,16 @@ public final class Doctor extends ClusterCommand {
                 });
     }
 
-    private void print(Facts facts, List<Finding> findings, List<String> gaps) {
+    private void print(Facts facts, List<Finding> findings, List<Finding> advice, List<String> gaps) {
         if (format.format() == Format.JSON) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("findings", Finding.maps(findings));
+            document.put("advice", Finding.maps(advice));
             document.put("not_examined", gaps);
             Json.print(document, console.out());
         } else {
             FindingPrinter.print(findings, console);
+            FindingPrinter.print(advice, console);
             console.err()
                     .println(
                             findings.isEmpty()

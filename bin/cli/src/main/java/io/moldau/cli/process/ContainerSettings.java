@@ -44,7 +44,6 @@ final class ContainerSettings {
         if (!settings.containsKey("log.dir")) {
             settings.putIfAbsent("log.dirs", "/var/lib/kafka/data");
         }
-        settings.putIfAbsent("auto.create.topics.enable", "true");
         if (isAlone) {
             settings.putIfAbsent("node.id", "1");
             settings.putIfAbsent("offsets.topic.replication.factor", "1");

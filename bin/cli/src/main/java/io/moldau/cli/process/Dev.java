@@ -4,6 +4,7 @@ import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
@@ -178,7 +179,7 @@ public final class Dev implements Callable<Integer> {
                 "listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://localhost:" + (port == 0 ? 0 : port + id));
         properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
-        properties.setProperty("auto.create.topics.enable", "true");
+        properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty("default.replication.factor", replicas);
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);

@@ -7,6 +7,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.KeyTable;
 import io.moldau.config.file.ConfigProviders;
+import io.moldau.config.file.LogDirDefault;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
@@ -48,7 +49,7 @@ final class BrokerOptions {
                 throw new Failure(file + " is neither a broker's properties nor an inventory");
             }
             settings.putIfAbsent("zookeeper.set.acl", "false"); // a tool would set ACLs whenever it has an identity
-            return BrokerConfig.of(settings);
+            return BrokerConfig.of(LogDirDefault.apply(settings));
         } catch (IOException e) {
             throw new Failure("cannot read " + file + ": " + e.getMessage(), e);
         } catch (ConfigException e) {

@@ -226,6 +226,38 @@ class FaultsTest {
                         "min.insync.replicas=1",
                         c -> c.set("orders", "min.insync.replicas", "1")),
                 fault(
+                        SetupCheck.MIN_IN_SYNC_IGNORED,
+                        "min.insync.replicas above the replicas",
+                        "orders: min.insync.replicas is above",
+                        c -> {
+                            c.stop(2);
+                            c.stop(3);
+                            c.topic("orders", List.of(1), List.of(1));
+                            c.topic("__consumer_offsets", List.of(1), List.of(1));
+                            c.set("__consumer_offsets", "min.insync.replicas", "1");
+                            c.directories.subList(1, 3).clear();
+                            c.registrations.keySet().retainAll(List.of(1));
+                        }),
+                fault(
+                        SetupCheck.MISSPELT_KEY,
+                        "a typo in server.properties",
+                        "log.retention.hour is not a known key",
+                        c -> c.set(2, "log.retention.hour", "1", ConfigSource.STATIC_BROKER_CONFIG)),
+                fault(
+                        SetupCheck.AUTO_CREATION,
+                        "clients create topics by default",
+                        "auto.create.topics.enable is not set on broker 2",
+                        c -> c.set(2, "auto.create.topics.enable", "true", ConfigSource.DEFAULT_CONFIG)),
+                fault(
+                        SetupCheck.UNLIMITED_TIMESTAMPS,
+                        "timestamps have no limit by default",
+                        "after.max.ms is not set on broker 2",
+                        c -> c.set(
+                                2,
+                                "log.message.timestamp.after.max.ms",
+                                Long.toString(Long.MAX_VALUE),
+                                ConfigSource.DEFAULT_CONFIG)),
+                fault(
                         SetupCheck.DEFAULT_REPLICATION,
                         "new topics get one replica",
                         "default.replication.factor=1",

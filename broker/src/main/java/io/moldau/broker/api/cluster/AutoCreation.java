@@ -87,32 +87,38 @@ public final class AutoCreation {
 
     /** Requests the topic of the group coordinators; false when too many topics are being created. */
     public boolean requestOffsets() {
-        return create(internal(InternalTopics.OFFSETS, config.offsets(), Map.of()), RequestQuotas.NONE);
+        return create(
+                internal(InternalTopics.OFFSETS, config.offsets(), Map.of("compression.type", "producer")),
+                RequestQuotas.NONE);
     }
 
     /** Requests the topic of the transaction coordinators; false when too many topics are being created. */
     public boolean requestTransactions() {
+        TopicCreationConfig.Internal wanted = config.transactions();
+        int minIsr = config.growsInternal() ? Math.min(wanted.minIsr(), replicas(wanted)) : wanted.minIsr();
         // Whatever the default is: an unclean election could undo the decision on a transaction.
-        Map<String, String> clean = Map.of("unclean.leader.election.enable", "false");
-        return create(internal(InternalTopics.TRANSACTIONS, config.transactions(), clean), RequestQuotas.NONE);
+        Map<String, String> more = Map.of(
+                "unclean.leader.election.enable", "false",
+                "compression.type", "uncompressed",
+                "min.insync.replicas", Integer.toString(minIsr));
+        return create(internal(InternalTopics.TRANSACTIONS, wanted, more), RequestQuotas.NONE);
     }
 
     private NewTopic ordinary(String name) {
         return new NewTopic(name, config.partitions(), config.replicationFactor(), Map.of(), Map.of());
     }
 
-    /** Creates fewer replicas than configured rather than leave a small cluster without coordinators. */
     private NewTopic internal(String name, TopicCreationConfig.Internal wanted, Map<String, String> more) {
-        int live = image.get().brokers().size();
-        int replicas = Math.max(1, Math.min(wanted.maxReplicationFactor(), live));
         Map<String, String> configs = new TreeMap<>(more);
         configs.put("cleanup.policy", "compact");
-        configs.put("compression.type", "producer");
         configs.put("segment.bytes", Integer.toString(wanted.segmentBytes()));
-        if (wanted.minIsr() > 1) {
-            configs.put("min.insync.replicas", Integer.toString(Math.min(wanted.minIsr(), replicas)));
-        }
-        return new NewTopic(name, wanted.partitions(), replicas, Map.of(), configs);
+        return new NewTopic(name, wanted.partitions(), replicas(wanted), Map.of(), configs);
+    }
+
+    /** A topic that grows starts with fewer replicas rather than leave a small cluster without coordinators. */
+    private int replicas(TopicCreationConfig.Internal wanted) {
+        int live = Math.max(1, image.get().brokers().size());
+        return config.growsInternal() ? Math.min(wanted.maxReplicationFactor(), live) : wanted.maxReplicationFactor();
     }
 
     private boolean create(NewTopic topic, RequestQuotas quotas) {

@@ -1,8 +1,6 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.metadata.MetadataImage;
-import io.moldau.broker.metadata.PartitionMetadata;
-import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Settings;
@@ -10,11 +8,9 @@ import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** The settings of a topic. */
 record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage cluster) implements ConfigValidator {
@@ -46,17 +42,6 @@ record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage clu
 
     @Override
     public List<String> contradictions(Map<String, String> overrides) {
-        List<String> found = new ArrayList<>();
-        TopicConfig.contradictionIn(overrides, broker).ifPresent(found::add);
-        OptionalInt minInSync = TopicConfig.minInSyncReplicas(overrides);
-        TopicMetadata known = cluster.topic(topic);
-        if (minInSync.isPresent() && known != null && !known.partitions().isEmpty()) {
-            PartitionMetadata any = known.partitions().values().iterator().next();
-            if (minInSync.getAsInt() > any.replicas().size()) {
-                found.add("min.insync.replicas=" + minInSync.getAsInt() + " can never be met with "
-                        + any.replicas().size() + " replicas");
-            }
-        }
-        return found;
+        return TopicConfig.contradictionsIn(overrides, broker);
     }
 }

@@ -163,7 +163,8 @@ class ConfigHandlersTest {
         "retention.ms,2,5,INVALID_CONFIG",
         "retention.ms,9,5,INVALID_REQUEST",
         "cleanup.policy,2,shred,INVALID_CONFIG",
-        "min.insync.replicas,0,2,INVALID_CONFIG",
+        "remote.storage.enable,0,true,INVALID_CONFIG",
+        "remote.log.copy.disable,0,true,INVALID_CONFIG",
         "min.insync.replicas,0,\u30001,INVALID_CONFIG",
         "cleanup.policy,2,\u3000compact,INVALID_CONFIG",
     })
@@ -184,14 +185,25 @@ class ConfigHandlersTest {
 
     @Test
     void aStoredContradictionDoesNotBlockOtherChanges() {
-        store(ConfigEntity.topic("t"), Map.of("min.insync.replicas", "2", "segment.bytes", "1"));
+        store(ConfigEntity.topic("t"), Map.of("remote.storage.enable", "true", "segment.bytes", "1"));
 
         assertThat(alter(TOPIC, "t", false, edit("leader.replication.throttled.replicas", SET, "0:1")))
                 .isEqualTo(ErrorCode.NONE);
-        assertThat(alter(TOPIC, "t", false, edit("min.insync.replicas", SET, "3")))
+        assertThat(alter(TOPIC, "t", false, edit("remote.log.delete.on.disable", SET, "true")))
                 .isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(alter(TOPIC, "t", false, edit("min.insync.replicas", SET, " 1 ")))
+        assertThat(alter(TOPIC, "t", false, edit("remote.storage.enable", SET, "false")))
                 .isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void theDescribedSettingsOfATopicCanBeWrittenBack() {
+        alter(BROKER, "", false, edit("min.insync.replicas", SET, "2"));
+        AlterableConfig[] described = broker.topicConfigs.of("t").settings().entries().stream()
+                .map(entry -> edit(entry.key().name(), SET, entry.value()))
+                .toArray(AlterableConfig[]::new);
+
+        assertThat(alter(TOPIC, "t", false, described)).isEqualTo(ErrorCode.NONE);
+        assertThat(broker.stored.of(ConfigEntity.topic("t"))).hasSize(36).containsEntry("min.insync.replicas", "2");
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 class TopicHandlersTest {
 
-    private final OneBroker broker = new OneBroker();
+    private final OneBroker broker = new OneBroker(Map.of("auto.create.topics.enable", "false"));
 
     private static CreatableTopic.Builder topic(String name) {
         return CreatableTopic.builder().name(name).numPartitions(1).replicationFactor((short) 1);
@@ -200,9 +200,11 @@ class TopicHandlersTest {
                 false,
                 configured("ideographic", "min.insync.replicas", "\u30001"),
                 configured("blank", "min.insync.replicas", " 1 "),
-                configured("tooMany", "min.insync.replicas", " 2 "));
+                configured("aboveReplicas", "min.insync.replicas", " 2 "),
+                configured("tiered", "remote.storage.enable", " TRUE "));
         assertThat(results.stream().map(r -> r.name() + " " + error(r.errorCode())))
-                .containsExactly("ideographic INVALID_CONFIG", "blank NONE", "tooMany INVALID_CONFIG");
+                .containsExactly(
+                        "ideographic INVALID_CONFIG", "blank NONE", "aboveReplicas NONE", "tiered INVALID_CONFIG");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.StoreOp;
@@ -157,5 +158,24 @@ class FindCoordinatorTest {
                         .map(lookup::partitionOf)
                         .map(Objects::toString))
                 .containsExactly("__consumer_offsets-3", "__consumer_offsets-0", "__consumer_offsets-0");
+    }
+
+    @Test
+    void withKafkasPropertiesAnInternalTopicWaitsForAllItsReplicas() {
+        OneBroker one = new OneBroker(Map.of(
+                "zookeeper.connect", "z:2181",
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1"));
+        AutoCreation creation =
+                new AutoCreation(one.config.topicCreation(), one.controller, one.forwarder, one.metadata::image);
+
+        creation.requestOffsets();
+        creation.requestTransactions();
+        one.scheduler.runReady();
+
+        assertThat(one.metadata.image().topic(InternalTopics.OFFSETS)).isNull();
+        assertThat(one.stored.of(ConfigEntity.topic(InternalTopics.TRANSACTIONS)))
+                .containsEntry("min.insync.replicas", "1")
+                .containsEntry("compression.type", "uncompressed");
     }
 }

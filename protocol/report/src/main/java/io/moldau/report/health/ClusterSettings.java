@@ -2,6 +2,7 @@ package io.moldau.report.health;
 
 import io.moldau.admin.ConfigValue;
 import io.moldau.config.ConfigSource;
+import io.moldau.config.TopicCreationConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,30 @@ public record ClusterSettings(
                 .findFirst()
                 .map(values -> Long.parseLong(value(values, key, Long.toString(otherwise))))
                 .orElse(otherwise);
+    }
+
+    /** The brokers on which a key has this value because nothing sets it. */
+    List<Integer> withDefault(String key, String value) {
+        return brokers.entrySet().stream()
+                .filter(broker -> {
+                    ConfigValue found = broker.getValue().get(key);
+                    return found != null
+                            && found.source() == ConfigSource.DEFAULT_CONFIG
+                            && value.equals(found.value());
+                })
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Whether Moldau's brokers create internal topics with fewer replicas than configured; up to 0.3.0 they always do. */
+    boolean growsInternalTopics() {
+        return brokers.values().stream()
+                .allMatch(values -> !values.containsKey(TopicCreationConfig.GROW)
+                        || Boolean.parseBoolean(value(
+                                values,
+                                TopicCreationConfig.GROW,
+                                Boolean.toString(
+                                        value(values, "zookeeper.connect", "").isEmpty()))));
     }
 
     /** The throttles in the settings of topics and in the dynamic settings of brokers. */

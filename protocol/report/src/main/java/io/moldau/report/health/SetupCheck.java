@@ -1,12 +1,14 @@
 package io.moldau.report.health;
 
 import static io.moldau.report.health.Check.some;
+import static io.moldau.report.health.Severity.ADVICE;
 import static io.moldau.report.health.Severity.DEGRADED;
 import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Versions;
 import io.moldau.admin.TopicDescription;
+import io.moldau.config.KeyTable;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Untrusted;
 import io.moldau.report.health.ClusterSettings.Throttle;
@@ -60,14 +62,14 @@ enum SetupCheck implements Check {
                         long wanted = facts.settings().ofAnyBroker(key, 0);
                         if (exists || wanted <= brokers) {
                             return;
-                        } else if (facts.isAllMoldau()) {
+                        } else if (facts.isAllMoldau() && facts.settings().growsInternalTopics()) {
                             // Moldau creates the topic on the brokers that there are.
                             if (brokers > 1) {
                                 findings.add(
                                         RISK,
                                         key + "=" + wanted + ", but " + topic + " will get only " + brokers
                                                 + " replicas",
-                                        "it keeps that number when more brokers join",
+                                        "it gets the others only when more brokers join",
                                         "start all brokers before the first group or transaction");
                             }
                         } else {
@@ -116,6 +118,72 @@ enum SetupCheck implements Check {
             }
         }
     },
+    MIN_IN_SYNC_IGNORED {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            List<String> lower = topics(facts, topic -> topic.replicationFactor() == 1 && minimum(facts, topic) > 1);
+            if (!lower.isEmpty() && facts.size() == 1) {
+                findings.add(
+                        RISK,
+                        some(lower) + ": min.insync.replicas is above the number of replicas",
+                        "acks=all is acknowledged by the only replica, not by as many as the setting names",
+                        "add replicas: moldau partition reassign; or moldau config set min.insync.replicas=1 --topic "
+                                + Untrusted.word(lower.get(0)));
+            }
+        }
+    },
+
+    MISSPELT_KEY {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            facts.settings().brokers().values().stream()
+                    .flatMap(values -> values.keySet().stream())
+                    .filter(key -> KeyTable.broker().find(key) == null
+                            && KeyTable.topic().find(key) == null)
+                    .distinct()
+                    .sorted()
+                    .forEach(key -> KeyTable.broker()
+                            .nearest(key)
+                            .ifPresent(meant -> findings.add(
+                                    RISK,
+                                    key + " is not a known key",
+                                    "the brokers ignore it",
+                                    "remove it, or write " + meant + " if you want its value")));
+        }
+    },
+
+    AUTO_CREATION {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            List<Integer> brokers = facts.settings().withDefault("auto.create.topics.enable", "true");
+            if (!brokers.isEmpty()) {
+                findings.add(
+                        ADVICE,
+                        "auto.create.topics.enable is not set on broker " + some(brokers)
+                                + ", so clients create topics",
+                        "a typo makes a topic, and a deleted topic returns with default settings while a client uses it",
+                        "set it in server.properties: to false, or to true if clients rely on it");
+            }
+        }
+    },
+
+    UNLIMITED_TIMESTAMPS {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            String key = "log.message.timestamp.after.max.ms";
+            List<Integer> brokers = facts.settings().withDefault(key, Long.toString(Long.MAX_VALUE));
+            if (!brokers.isEmpty()
+                    && facts.settings().ofAnyBroker("log.message.timestamp.difference.max.ms", Long.MAX_VALUE)
+                            == Long.MAX_VALUE) {
+                findings.add(
+                        ADVICE,
+                        key + " is not set on broker " + some(brokers) + ", so records may be dated in the future",
+                        "one producer with a wrong clock can stop retention, and mislead lookups by time",
+                        "moldau config set " + key + "=3600000 --broker-defaults, unless producers need such dates");
+            }
+        }
+    },
+
     DEFAULT_REPLICATION {
         @Override
         public void examine(Facts facts, Findings findings) {

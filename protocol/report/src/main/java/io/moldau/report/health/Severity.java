@@ -9,7 +9,9 @@ public enum Severity {
     /** Everything works, but the next failure may stop it or lose records. */
     DEGRADED(33),
     /** Everything works as it is set up, but the setup will cause trouble. */
-    RISK(36);
+    RISK(36),
+    /** Nothing is wrong, but another setting would be safer. */
+    ADVICE(32);
 
     private final int color;
 
@@ -17,7 +19,7 @@ public enum Severity {
         this.color = color;
     }
 
-    /** Its colour at a terminal: red, yellow or cyan. */
+    /** Its colour at a terminal: red, yellow, cyan or green. */
     public int color() {
         return color;
     }
