@@ -152,6 +152,9 @@ final class Authenticator implements RequestHandler {
         if (identity != null) {
             return false;
         }
+        if (frames == 0 && sasl != null) {
+            sasl.onFirstFrame(frame);
+        }
         boolean isTooMany = ++frames > MAX_UNAUTHENTICATED_FRAMES;
         if (!isTooMany && (sasl == null || !sasl.expectsRawMessage())) {
             return false;
@@ -170,6 +173,9 @@ final class Authenticator implements RequestHandler {
     @Override
     public void handle(Request request) {
         ApiKey api = request.header().apiKey();
+        if (sasl != null && api == ApiKey.API_VERSIONS && sasl.refusesVersions(request)) {
+            return;
+        }
         if (sasl != null && (api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE)) {
             if (listener.handler().canAuthenticate(request.header())) {
                 sasl.handle(request);

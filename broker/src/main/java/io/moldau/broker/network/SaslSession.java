@@ -1,9 +1,11 @@
 package io.moldau.broker.network;
 
 import io.moldau.broker.network.ListenerSecurity.Mechanism;
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.Messages;
 import io.moldau.protocol.message.SaslAuthenticateRequest;
 import io.moldau.protocol.message.SaslAuthenticateResponse;
@@ -17,6 +19,7 @@ import io.moldau.protocol.security.ServerMechanism.Step;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.wire.InvalidFrameException;
+import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,10 +31,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The broker's end of SASL on one connection: SaslHandshake chooses the mechanism (KIP-43), SaslAuthenticate carries
  * its messages (KIP-152), and both are repeated before the session ends (KIP-368). After version 0 of SaslHandshake the
- * messages are frames of their own. A client has one attempt for each connection. On the connection's loop only.
+ * messages are frames of their own, and so are those of Kafka 0.9's clients, which begin GSSAPI without a handshake.
+ * A client has one attempt for each connection. On the connection's loop only.
  */
 final class SaslSession {
     private static final long NEVER = Long.MAX_VALUE;
+    private static final String GSSAPI = "GSSAPI";
+
+    /** The first byte of a GSSAPI exchange (RFC 2743, section 3.1); no API has such a key. */
+    private static final byte GSSAPI_TAG = 0x60;
 
     /** Kafka's clients count a session in nanoseconds, which overflow at three times this. */
     private static final long CENTURY_MS = Duration.ofDays(36_500).toMillis();
@@ -58,6 +66,7 @@ final class SaslSession {
     private final Consumer<AuthenticationException> onRefused;
     private final Runnable onRawAnswer;
     private State state = new Initial();
+    private boolean knowsVersions;
 
     /** The session that the client renews; null during its first authentication. */
     private @Nullable Authenticated renewed;
@@ -92,6 +101,44 @@ final class SaslSession {
 
     boolean expectsRawMessage() {
         return state instanceof Exchanging exchanging && exchanging.isRaw();
+    }
+
+    /** Begins GSSAPI if it is enabled and the first frame of the connection is its first message. */
+    void onFirstFrame(ByteBuf frame) {
+        Mechanism mechanism = security.mechanisms().get(GSSAPI);
+        if (mechanism != null && frame.isReadable() && frame.getByte(frame.readerIndex()) == GSSAPI_TAG) {
+            state = new Exchanging(mechanism, mechanism.server().begin(), true);
+        }
+    }
+
+    /**
+     * Refuses ApiVersions where Kafka does: within an exchange, and before it once the client has had its answer.
+     *
+     * @return whether the request is refused
+     */
+    boolean refusesVersions(Request request) {
+        int version = request.header().apiVersion();
+        boolean isKnown = version >= 0 && version <= ApiKey.API_VERSIONS.highestVersion();
+        if (state instanceof Authenticated) {
+            return false;
+        } else if (state instanceof Initial && !knowsVersions) {
+            knowsVersions = isKnown;
+            return false;
+        } else if (state instanceof Exchanging && isKnown) {
+            request.releaseFrame();
+            refuse(
+                    ErrorCode.ILLEGAL_SASL_STATE,
+                    new AuthenticationException("ApiVersions is not expected within a SASL exchange"),
+                    refusal -> answer(
+                            request,
+                            ApiVersionsResponse.builder()
+                                    .errorCode(refusal.errorCode())
+                                    .build(),
+                            refusal.errorCode()));
+        } else {
+            request.disconnect("it sends ApiVersions in place of the next step of SASL");
+        }
+        return true;
     }
 
     void close() {
@@ -167,7 +214,7 @@ final class SaslSession {
             if (response.errorCode() != ErrorCode.NONE.code()) {
                 connection.close();
             } else if (state instanceof Authenticated session
-                    && session.mechanism().equals(security.mechanisms().get("GSSAPI"))) {
+                    && session.mechanism().equals(security.mechanisms().get(GSSAPI))) {
                 connection.loop().execute(onRawAnswer); // its last message has no answer, not even an empty one
             } else {
                 connection.send(

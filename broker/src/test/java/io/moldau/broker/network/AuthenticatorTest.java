@@ -70,6 +70,8 @@ class AuthenticatorTest {
     private static final long SESSION_MS = 60_000;
     private static final long TOKEN_MS = 20_000;
     private static final int ROOM = 32;
+    private static final ApiVersionsRequest VERSIONS =
+            ApiVersionsRequest.builder().build();
     private static final MetadataRequest METADATA = MetadataRequest.builder().build();
 
     private final Timeline scheduler = new Timeline();
@@ -112,11 +114,13 @@ class AuthenticatorTest {
 
     private void handle(Request request) {
         if (request.header().apiKey() == ApiKey.API_VERSIONS) {
-            request.respond(ApiVersionsResponse.builder()
-                    .apiKeys(Stream.of(ApiKey.METADATA, ApiKey.SASL_AUTHENTICATE)
-                            .map(api -> new ApiVersionsResponse.ApiVersion(api.id(), (short) 0, (short) 2))
-                            .toList())
-                    .build());
+            request.respond(
+                    ApiVersionsResponse.builder()
+                            .apiKeys(Stream.of(ApiKey.METADATA, ApiKey.SASL_AUTHENTICATE)
+                                    .map(api -> new ApiVersionsResponse.ApiVersion(api.id(), (short) 0, (short) 2))
+                                    .toList())
+                            .build(),
+                    Math.min(request.header().apiVersion(), ApiKey.API_VERSIONS.highestVersion()));
         } else {
             served.add(request.identity().principal().name());
             request.respond(MetadataResponse.builder().build());
@@ -201,6 +205,52 @@ class AuthenticatorTest {
     }
 
     @Test
+    void aClientOfKafka09BeginsGssapiWithoutAHandshake() {
+        String token = "`token";
+        users.put(token, Identity.of(Principal.user("carol")));
+        assertThat(new Peer().raw(Unpooled.copiedBuffer(token, UTF_8)).closed)
+                .as("without GSSAPI")
+                .isTrue();
+
+        server.unbind();
+        server = server(this::handle);
+        ListenerSecurity fake = FakeSasl.listener(users, 0, scheduler.background());
+        server.start(Map.of(
+                "SASL_PLAINTEXT",
+                new ListenerSecurity(
+                        fake.protocol(),
+                        null,
+                        fake.principalRules(),
+                        Map.of(
+                                "GSSAPI",
+                                Objects.requireNonNull(fake.mechanisms().get(FakeSasl.NAME))),
+                        fake.limits())));
+        new Peer().raw(Unpooled.copiedBuffer(token, UTF_8)).send(METADATA, 1);
+        Peer wrong = new Peer().raw(Unpooled.copiedBuffer("`other", UTF_8)).send(METADATA, 1);
+        Peer late = new Peer().send(VERSIONS, 1).raw(Unpooled.copiedBuffer(token, UTF_8));
+        scheduler.advance(1_000);
+        assertThat(served).containsExactly("carol");
+        assertThat(List.of(wrong, late)).allMatch(peer -> peer.closed);
+    }
+
+    @Test
+    void apiVersionsIsAnsweredOnceBeforeTheExchangeAndAgainAfterIt() {
+        Peer regular =
+                new Peer().send(VERSIONS, 1).login("alice").send(VERSIONS, 1).send(VERSIONS, 1);
+        Peer repeating = new Peer().send(VERSIONS, 1).send(VERSIONS, 1);
+        Peer within = new Peer().handshake(1).send(VERSIONS, 1);
+        Peer renewing = new Peer().login("alice").handshake(1).send(VERSIONS, 1);
+        scheduler.advance(1_000);
+        assertThat(regular.frames).hasSize(5);
+        assertThat(regular.closed).isFalse();
+        assertThat(repeating.frames).hasSize(1);
+        assertThat(List.of(repeating, within, renewing)).allMatch(peer -> peer.closed);
+        assertThat(List.of(within, renewing))
+                .map(peer -> ((ApiVersionsResponse) peer.last(ApiKey.API_VERSIONS)).errorCode())
+                .containsOnly(ErrorCode.ILLEGAL_SASL_STATE.code());
+    }
+
+    @Test
     void aSessionEndsUnlessItIsRenewed() {
         Peer renewing = new Peer().login("alice");
         Peer other = new Peer().login("bob");
@@ -237,7 +287,12 @@ class AuthenticatorTest {
         Peer authenticated = new Peer().login("alice");
         Peer talking = new Peer();
         for (int i = 0; i < 20; i++) {
-            talking.send(ApiVersionsRequest.builder().build(), 0);
+            // A client may ask again after a version that the broker does not know.
+            assertThat(talking.closed).isEqualTo(i > 16);
+            talking.raw(Unpooled.buffer()
+                    .writeShort(ApiKey.API_VERSIONS.id())
+                    .writeShort(99)
+                    .writeZero(7));
         }
         assertThat(talking.closed).isTrue();
         assertThat(silent.closed).isFalse();
