@@ -14,6 +14,7 @@ import io.moldau.broker.api.cluster.MetadataHandler;
 import io.moldau.broker.api.cluster.MigrateMetadataHandler;
 import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
+import io.moldau.broker.api.control.EnvelopeHandler;
 import io.moldau.broker.api.control.ReadMetadataHandler;
 import io.moldau.broker.api.security.AlterClientQuotasHandler;
 import io.moldau.broker.api.security.DescribeClientQuotasHandler;
@@ -64,6 +65,7 @@ record ClusterGraph(BrokerContext broker, ControlPlane control, Listeners listen
                 new DescribeClientQuotasHandler(ports.store(), broker.loop()),
                 new AlterClientQuotasHandler(changes),
                 new DescribeQuorumHandler(calls, broker.listener(), ports.clock()),
+                new EnvelopeHandler(),
                 new AlterQuorumHandler(calls),
                 new MigrateMetadataHandler(calls),
                 new ReadMetadataHandler(ports.store(), broker.loop()));

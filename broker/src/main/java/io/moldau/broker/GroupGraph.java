@@ -2,6 +2,8 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.api.group.ConsumerGroupDescribeHandler;
+import io.moldau.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.moldau.broker.api.group.DeleteGroupsHandler;
 import io.moldau.broker.api.group.DescribeCoordinatorsHandler;
 import io.moldau.broker.api.group.DescribeGroupsHandler;
@@ -17,6 +19,7 @@ import io.moldau.broker.api.group.OffsetDeleteHandler;
 import io.moldau.broker.api.group.OffsetFetchHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
+import io.moldau.broker.api.group.ZkOffsets;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
@@ -49,7 +52,9 @@ final class GroupGraph implements Part {
                 .follow(broker.metadata());
         GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(broker::image);
         GroupCalls calls = new GroupCalls(lookup, partitions, shards);
-        OffsetCommitHandler commits = new OffsetCommitHandler(calls, broker::image);
+        ZkOffsets zkOffsets = new ZkOffsets(
+                ports.store(), broker.loop(), broker.config().groups().maxOffsetMetadataLength());
+        OffsetCommitHandler commits = new OffsetCommitHandler(calls, zkOffsets, broker::image);
         this.handlers = List.of(
                 broker.awaitingMetadata(
                         new FindCoordinatorHandler(broker::image, lookup, creation, transactions.lookup())),
@@ -59,9 +64,11 @@ final class GroupGraph implements Part {
                 new LeaveGroupHandler(calls),
                 commits,
                 new TxnOffsetCommitHandler(commits, lookup, partitions, transactions.verifier()),
-                new OffsetFetchHandler(calls),
+                new OffsetFetchHandler(calls, zkOffsets, broker::image),
                 new OffsetDeleteHandler(calls, broker::image),
                 new DescribeGroupsHandler(calls),
+                new ConsumerGroupHeartbeatHandler(),
+                new ConsumerGroupDescribeHandler(),
                 new ListGroupsHandler(shards),
                 new DeleteGroupsHandler(calls),
                 new DescribeCoordinatorsHandler(shards));

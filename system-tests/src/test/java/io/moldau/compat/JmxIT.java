@@ -47,7 +47,7 @@ class JmxIT {
 
     /** Patterns of the MBeans that Kafka alone has, or Moldau alone; each with the reason. */
     private static final Map<String, String> DIFFERENCES = new TreeMap<>(Map.ofEntries(
-            Map.entry(".*request=(Envelope|AlterReplicaLogDirs)", "APIs that Moldau does not offer"),
+            Map.entry(".*request=AlterReplicaLogDirs", "APIs that Moldau does not offer"),
             Map.entry(
                     ".*request=(LeaderAndIsr|UpdateMetadata|AllocateProducerIds|StopReplica|AlterPartition),(version|error)",
                     "a controller of Moldau calls its own broker without a request"),

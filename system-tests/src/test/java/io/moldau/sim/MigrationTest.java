@@ -65,6 +65,17 @@ class MigrationTest {
         assertThat(cluster.tree(ZOOKEEPER).text("/hbase")).isEqualTo("foreign");
     }
 
+    /** Each version would cost a write, and an old consumer commits every few seconds for years. */
+    @Test
+    void theOffsetsOfOldConsumersAreCopiedWithoutTheirVersions() {
+        write(ZOOKEEPER, create("/consumers/g", "1"), StoreOp.set("/consumers/g", new byte[] {'2'}, 0));
+        cluster.migrate(1, QUORUM);
+        assertThat(nodes(QUORUM, "/consumers/")).isEqualTo(Map.of("/consumers/g", "0 2"));
+        write(QUORUM, StoreOp.set("/consumers/g", new byte[] {'3'}, 0));
+        cluster.migrate(2, ZOOKEEPER);
+        assertThat(nodes(ZOOKEEPER, "/consumers/")).isEqualTo(Map.of("/consumers/g", "0 3"));
+    }
+
     @Test
     void aSlowBrokerKeepsItsPartitions() {
         Map<String, String> topics = nodes(ZOOKEEPER, StorePaths.TOPICS);

@@ -1,6 +1,7 @@
 package io.moldau.controller.migration;
 
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoreTree;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.TransactionSize;
@@ -47,6 +48,7 @@ final class TreeCopy {
         return inTarget.thenCompose(present -> read(source, StoreTree.NOTIFICATIONS)
                 .thenCompose(wanted -> {
                     wanted.values().removeIf(node -> node.ephemeralOwner() != 0);
+                    wanted.replaceAll(TreeCopy::withNeededVersion);
                     copied = wanted;
                     return write(differences(present, wanted));
                 }));
@@ -54,6 +56,11 @@ final class TreeCopy {
 
     private static CompletableFuture<NavigableMap<String, StoredNode>> read(WatchedStore from, Set<String> leaves) {
         return from.request(done -> StoreTree.read(from.store(), StoreTree.ROOTS, leaves, done));
+    }
+
+    /** The version of an offset counts its commits, which may be millions, and no client depends on it. */
+    private static StoredNode withNeededVersion(String path, StoredNode node) {
+        return path.startsWith(StorePaths.CONSUMERS + "/") ? StoreTree.node(node.data(), 0) : node;
     }
 
     /** The writes in their order, in lists whose repeated elements take no memory. */

@@ -71,7 +71,6 @@ record ToolOutput(List<String> lines, int exitCode) {
     static ToolOutput of(Result result) {
         Stream<String> lines = result.output().stream()
                 .filter(line -> !line.contains("\tat ")
-                        && !line.startsWith("\tEnvelope(") // between brokers and KRaft controllers
                         && !line.matches("\\d+ records sent.* max latency\\.") // progress, on a busy machine
                         && !line.matches(
                                 ".*(admin-client-network-thread exited|DisconnectException)") // as the tool ends

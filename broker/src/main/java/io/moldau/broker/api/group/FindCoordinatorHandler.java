@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequest> {
 
-    private static final int HIGHEST_VERSION = 4;
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
+    private static final byte SHARE = 2;
+    private static final int SHARE_SINCE = 6;
     private static final int NO_BROKER = -1;
 
     private final Supplier<MetadataImage> image;
@@ -52,12 +53,6 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
         return ApiKey.FIND_COORDINATOR;
     }
 
-    /** Later versions add a transaction error code and share groups. */
-    @Override
-    public int highestVersion() {
-        return HIGHEST_VERSION;
-    }
-
     @Override
     public void handle(Request request, FindCoordinatorRequest message) {
         request.respond(answer(request.access(), message, request.header().apiVersion(), request.listener()));
@@ -65,11 +60,11 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
 
     FindCoordinatorResponse answer(Access access, FindCoordinatorRequest message, int version, String listener) {
         if (version < FindCoordinatorRequest.COORDINATOR_KEYS_SINCE) {
-            return single(find(access, message.keyType(), message.key(), listener));
+            return single(find(access, message.keyType(), version, message.key(), listener));
         }
         return FindCoordinatorResponse.builder()
                 .coordinators(message.coordinatorKeys().stream()
-                        .map(key -> find(access, message.keyType(), key, listener))
+                        .map(key -> find(access, message.keyType(), version, key, listener))
                         .toList())
                 .build();
     }
@@ -84,11 +79,16 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                 .build();
     }
 
-    private Coordinator find(Access access, byte keyType, String key, String listener) {
+    private Coordinator find(Access access, byte keyType, int version, String key, String listener) {
         if (keyType == TRANSACTION) {
             return access.allows(Permission.DESCRIBE_TRANSACTIONAL_ID, key)
                     ? findForTransactions(key, listener)
                     : failed(key, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+        } else if (keyType == SHARE && version >= SHARE_SINCE) {
+            // Only brokers look for the coordinator of a share group's state (KIP-932).
+            return access.allows(Permission.CLUSTER_ACTION)
+                    ? failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, "this cluster has no share groups")
+                    : failed(key, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null);
         } else if (keyType != GROUP) {
             return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + keyType);
         } else if (!access.allows(Permission.DESCRIBE_GROUP, key)) {

@@ -19,6 +19,7 @@ import io.moldau.protocol.message.OffsetCommitResponse.OffsetCommitResponseParti
 import io.moldau.protocol.message.OffsetCommitResponse.OffsetCommitResponseTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,17 +29,16 @@ import java.util.function.Supplier;
 /** Commits a group's offsets. Each partition that does not exist gets its own error here. */
 public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest> {
 
-    /** It stores offsets in ZooKeeper. Like Kafka on KRaft, the broker answers it with UNSUPPORTED_VERSION. */
+    /** It stores offsets in the metadata store. */
     private static final int ZOOKEEPER_VERSION = 0;
 
-    /** Later versions belong to KIP-848. */
-    private static final int HIGHEST_VERSION = 8;
-
     private final GroupCalls calls;
+    private final ZkOffsets zkOffsets;
     private final Supplier<MetadataImage> image;
 
-    public OffsetCommitHandler(GroupCalls calls, Supplier<MetadataImage> image) {
+    public OffsetCommitHandler(GroupCalls calls, ZkOffsets zkOffsets, Supplier<MetadataImage> image) {
         this.calls = calls;
+        this.zkOffsets = zkOffsets;
         this.image = image;
     }
 
@@ -48,19 +48,36 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     }
 
     @Override
-    public int highestVersion() {
-        return HIGHEST_VERSION;
+    public void handle(Request request, OffsetCommitRequest message) {
+        if (request.header().apiVersion() == ZOOKEEPER_VERSION) {
+            commitToStore(request, message);
+        } else {
+            commit(request.access(), message, GroupShard::commitOffsets, request::respond);
+        }
     }
 
-    @Override
-    public void handle(Request request, OffsetCommitRequest message) {
-        if (request.header().apiVersion() != ZOOKEEPER_VERSION) {
-            commit(request.access(), message, GroupShard::commitOffsets, request::respond);
-            return;
-        }
+    private void commitToStore(Request request, OffsetCommitRequest message) {
         Set<String> denied =
                 request.access().denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
-        request.respond(merged(message, denied, failed(message, ErrorCode.UNSUPPORTED_VERSION)));
+        OffsetCommitRequest rest = withTopics(message, existing(image.get(), message.topics(), denied));
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        for (OffsetCommitRequestTopic topic : rest.topics()) {
+            for (OffsetCommitRequestPartition partition : topic.partitions()) {
+                if (zkOffsets.admits(partition.committedMetadata())) {
+                    offsets.put(
+                            new TopicPartition(topic.name(), partition.partitionIndex()), partition.committedOffset());
+                }
+            }
+        }
+        zkOffsets.commit(
+                message.groupId(),
+                offsets,
+                error -> request.loop().run(() -> {
+                    ErrorOf errors = (topic, partition) -> offsets.containsKey(new TopicPartition(topic, partition))
+                            ? error.code()
+                            : ErrorCode.OFFSET_METADATA_TOO_LARGE.code();
+                    request.respond(merged(message, denied, response(rest, errors)));
+                }));
     }
 
     /** The coordinator's method that commits. */

@@ -1,11 +1,14 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.group.ZkOffsets.Found;
+import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OffsetFetchRequest;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopic;
@@ -19,28 +22,31 @@ import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import io.moldau.protocol.runtime.Gather;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /** Returns the committed offsets of groups: of one group up to version 7, of any number of groups after. */
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> {
 
-    /** It reads offsets from ZooKeeper. Like Kafka on KRaft, the broker answers it with UNSUPPORTED_VERSION. */
+    /** It reads offsets from the metadata store. */
     private static final int ZOOKEEPER_VERSION = 0;
-
-    /** Later versions belong to KIP-848. */
-    private static final int HIGHEST_VERSION = 8;
 
     private static final long NO_OFFSET = -1;
     private static final int NO_EPOCH = -1;
 
     private final GroupCalls calls;
+    private final ZkOffsets zkOffsets;
+    private final Supplier<MetadataImage> image;
 
-    public OffsetFetchHandler(GroupCalls calls) {
+    public OffsetFetchHandler(GroupCalls calls, ZkOffsets zkOffsets, Supplier<MetadataImage> image) {
         this.calls = calls;
+        this.zkOffsets = zkOffsets;
+        this.image = image;
     }
 
     @Override
@@ -49,15 +55,10 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     @Override
-    public int highestVersion() {
-        return HIGHEST_VERSION;
-    }
-
-    @Override
     public void handle(Request request, OffsetFetchRequest message) {
         int version = request.header().apiVersion();
         if (version == ZOOKEEPER_VERSION) {
-            request.respond(unsupported(request.access(), asGroup(message)));
+            fetchFromStore(request, asGroup(message));
         } else if (version < OffsetFetchRequest.GROUPS_SINCE) {
             OffsetFetchRequestGroup only = asGroup(message);
             fetch(
@@ -82,18 +83,34 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         }
     }
 
-    private static OffsetFetchResponse unsupported(Access access, OffsetFetchRequestGroup requested) {
-        boolean mayDescribe = access.allows(Permission.DESCRIBE_GROUP, requested.groupId());
-        return OffsetFetchResponse.builder()
-                .topics(failed(requested.topics(), topic -> {
-                    if (!mayDescribe) {
-                        return ErrorCode.GROUP_AUTHORIZATION_FAILED;
-                    }
-                    return access.allows(Permission.DESCRIBE_TOPIC, topic)
-                            ? ErrorCode.UNSUPPORTED_VERSION
-                            : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-                }))
-                .build();
+    private void fetchFromStore(Request request, OffsetFetchRequestGroup group) {
+        List<OffsetFetchRequestTopics> topics = Objects.requireNonNull(group.topics());
+        if (!request.access().allows(Permission.DESCRIBE_GROUP, group.groupId())) {
+            request.respond(byPartition(topics, id -> Found.failed(ErrorCode.GROUP_AUTHORIZATION_FAILED)));
+            return;
+        }
+        Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, topics, OffsetFetchRequestTopics::name);
+        MetadataImage known = image.get();
+        Set<TopicPartition> existing = new LinkedHashSet<>();
+        for (OffsetFetchRequestTopics topic : topics) {
+            for (int partition : topic.partitionIndexes()) {
+                if (!denied.contains(topic.name()) && known.partition(topic.name(), partition) != null) {
+                    existing.add(new TopicPartition(topic.name(), partition));
+                }
+            }
+        }
+        // To a client of this version an unknown partition means that it has no offset, and may start from the end.
+        Found unknown = known.isComplete() ? Found.UNKNOWN : Found.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        zkOffsets.fetch(
+                group.groupId(),
+                existing,
+                stored -> request.loop()
+                        .run(() -> request.respond(byPartition(topics, id -> {
+                            if (denied.contains(id.topic())) {
+                                return Found.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+                            }
+                            return existing.contains(id) ? stored.apply(id) : unknown;
+                        }))));
     }
 
     private void fetch(
@@ -158,9 +175,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
             OffsetFetchRequestGroup requested, OffsetFetchResponseGroup group, int version) {
         boolean failed = group.errorCode() != ErrorCode.NONE.code();
         if (failed && version < OffsetFetchResponse.ERROR_CODE_SINCE) {
-            return OffsetFetchResponse.builder()
-                    .topics(failed(requested.topics(), topic -> ErrorCode.of(group.errorCode())))
-                    .build();
+            return byPartition(
+                    Objects.requireNonNull(requested.topics()), id -> Found.failed(ErrorCode.of(group.errorCode())));
         }
         return OffsetFetchResponse.builder()
                 .errorCode(group.errorCode())
@@ -183,21 +199,20 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                 partition.errorCode());
     }
 
-    private static List<OffsetFetchResponseTopic> failed(
-            @Nullable List<OffsetFetchRequestTopics> requested, Function<String, ErrorCode> errorOfTopic) {
-        return requested == null
-                ? List.of()
-                : requested.stream()
-                        .map(topic -> new OffsetFetchResponseTopic(
-                                topic.name(),
-                                topic.partitionIndexes().stream()
-                                        .map(partition -> new OffsetFetchResponsePartition(
-                                                partition,
-                                                NO_OFFSET,
-                                                NO_EPOCH,
-                                                "",
-                                                errorOfTopic.apply(topic.name()).code()))
-                                        .toList()))
-                        .toList();
+    /** A response of the versions that have neither an error for the group nor a request for all partitions. */
+    private static OffsetFetchResponse byPartition(
+            List<OffsetFetchRequestTopics> requested, Function<TopicPartition, Found> results) {
+        List<OffsetFetchResponseTopic> topics = new ArrayList<>(requested.size());
+        for (OffsetFetchRequestTopics topic : requested) {
+            List<OffsetFetchResponsePartition> partitions =
+                    new ArrayList<>(topic.partitionIndexes().size());
+            for (int partition : topic.partitionIndexes()) {
+                Found found = results.apply(new TopicPartition(topic.name(), partition));
+                partitions.add(new OffsetFetchResponsePartition(
+                        partition, found.offset(), NO_EPOCH, "", found.error().code()));
+            }
+            topics.add(new OffsetFetchResponseTopic(topic.name(), partitions));
+        }
+        return OffsetFetchResponse.builder().topics(topics).build();
     }
 }

@@ -101,7 +101,7 @@ public final class ApiPermissions {
             case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> inHandler(ALTER_TOPIC_CONFIGS, ALTER_CLUSTER_CONFIGS);
 
             // Groups
-            case FIND_COORDINATOR -> inHandler(DESCRIBE_GROUP, DESCRIBE_TRANSACTIONAL_ID);
+            case FIND_COORDINATOR -> inHandler(DESCRIBE_GROUP, DESCRIBE_TRANSACTIONAL_ID, CLUSTER_ACTION);
             case JOIN_GROUP -> requires(READ_GROUP, JoinGroupRequest::groupId);
             case SYNC_GROUP -> requires(READ_GROUP, SyncGroupRequest::groupId);
             case HEARTBEAT -> requires(READ_GROUP, HeartbeatRequest::groupId);
@@ -182,6 +182,9 @@ public final class ApiPermissions {
             case CREATE_DELEGATION_TOKEN -> inHandler(CREATE_TOKENS);
             case DESCRIBE_DELEGATION_TOKEN -> inHandler(DESCRIBE_TOKEN, DESCRIBE_TOKENS);
             case RENEW_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN -> inHandler();
+
+            // Every principal gets the same refusal.
+            case CONSUMER_GROUP_HEARTBEAT, CONSUMER_GROUP_DESCRIBE, ENVELOPE -> inHandler();
 
             // Clients send these before they have a principal.
             case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> inHandler();

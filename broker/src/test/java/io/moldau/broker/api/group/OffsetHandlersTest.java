@@ -1,5 +1,6 @@
 package io.moldau.broker.api.group;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.ProcessorTime;
@@ -11,6 +12,8 @@ import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.config.BrokerConfig;
+import io.moldau.controller.store.MemoryTree;
+import io.moldau.controller.store.StoreOp;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.OffsetCommitRequest;
@@ -34,11 +37,15 @@ import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.sim.store.SimStore;
+import io.moldau.sim.store.SimZooKeeper;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +54,7 @@ import org.junit.jupiter.api.Test;
 class OffsetHandlersTest {
 
     private static final TopicPartition OFFSETS = new TopicPartition(InternalTopics.OFFSETS, 0);
+    private static final String NODE = "/consumers/g/offsets/t/0";
     private static final short NONE = ErrorCode.NONE.code();
     private static final short UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
 
@@ -60,16 +68,20 @@ class OffsetHandlersTest {
             broker.scheduler.clock());
     private final GroupCalls calls =
             new GroupCalls(new GroupCoordinatorLookup(metadata::image), broker.partitions(), groups);
+    private final SimZooKeeper zooKeeper = new SimZooKeeper(broker.scheduler);
+    private final SimStore store = zooKeeper.connect(broker.controllerLoop);
+    private final ZkOffsets zkOffsets = new ZkOffsets(store, broker.controllerLoop, 1);
     private final ServedHandlers served = new ServedHandlers(
             broker.scheduler,
-            new OffsetCommitHandler(calls, metadata::image),
-            new OffsetFetchHandler(calls),
+            new OffsetCommitHandler(calls, zkOffsets, metadata::image),
+            new OffsetFetchHandler(calls, zkOffsets, metadata::image),
             new OffsetDeleteHandler(calls, metadata::image));
 
     @BeforeEach
     void lead() {
         broker.observer = groups.observer(broker.loopOf(OFFSETS));
         broker.lead(OFFSETS);
+        broker.controllerLoop.call(() -> store.start(event -> {}));
         broker.controllerLoop.call(() -> metadata.apply(UpdateMetadataRequest.builder()
                 .topicStates(List.of(topic(OFFSETS.topic(), 1), topic("t", 2)))
                 .build()));
@@ -130,11 +142,66 @@ class OffsetHandlersTest {
     }
 
     @Test
-    void theVersionsForOffsetsInZooKeeperGetAnError() {
-        short unsupported = ErrorCode.UNSUPPORTED_VERSION.code();
-        assertThat(commit(0, "t", List.of(0))).containsExactly(new OffsetCommitResponsePartition(0, unsupported));
-        assertThat(fetch(0).errorCode()).isEqualTo(unsupported);
+    void version0KeepsItsOffsetsInTheStore() {
+        assertThat(fetch(0)).isEqualTo(new OffsetFetchResponsePartition(0, -1, -1, "", UNKNOWN));
+        assertThat(commit(0, "t", List.of(0, 1)))
+                .containsExactly(
+                        new OffsetCommitResponsePartition(0, NONE), new OffsetCommitResponsePartition(1, UNKNOWN));
+        assertThat(zooKeeper.tree().text(NODE)).isEqualTo("7");
+        assertThat(fetch(0)).isEqualTo(new OffsetFetchResponsePartition(0, 7, -1, "", NONE));
         assertThat(fetch(1).committedOffset()).isEqualTo(-1);
+
+        write("5");
+        assertThat(fetch(0).committedOffset()).isEqualTo(5);
+        write("five");
+        assertThat(fetch(0).errorCode()).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code());
+        commit(0, "t", List.of(0));
+        assertThat(fetch(0).committedOffset()).isEqualTo(7);
+    }
+
+    private void write(String offset) {
+        MemoryTree tree = zooKeeper.tree();
+        tree.commit(List.of(StoreOp.set(NODE, offset.getBytes(UTF_8), StoreOp.ANY_VERSION)), tree.newSession())
+                .value();
+    }
+
+    @Test
+    void version0RetriesWhileTheStoreIsAway() {
+        commit(0, "t", List.of(0));
+        store.suspend();
+        short away = ErrorCode.COORDINATOR_NOT_AVAILABLE.code();
+        assertThat(commit(0, "t", List.of(0))).containsExactly(new OffsetCommitResponsePartition(0, away));
+        assertThat(fetch(0).errorCode()).isEqualTo(away);
+    }
+
+    @Test
+    void twoBrokersCreateTheNodesOfManyOffsetsAtOnce() {
+        Map<TopicPartition, Long> offsets = IntStream.range(0, 2_500)
+                .boxed()
+                .collect(Collectors.toMap(partition -> new TopicPartition("t", partition), Long::valueOf));
+        List<ErrorCode> errors = new ArrayList<>();
+        zkOffsets.commit("a/b", offsets, errors::add);
+        zkOffsets.commit("a/b", offsets, errors::add);
+        broker.scheduler.runReady();
+        assertThat(errors).containsExactly(ErrorCode.NONE, ErrorCode.NONE);
+        offsets.values()
+                .forEach(offset -> assertThat(zooKeeper.tree().text("/consumers/a/b/offsets/t/" + offset))
+                        .isEqualTo("" + offset));
+    }
+
+    @Test
+    void aGroupWhoseIdIsNoPathHasNoOffsetsInTheStore() {
+        TopicPartition partition = new TopicPartition("t", 0);
+        List<ErrorCode> errors = new ArrayList<>();
+        for (String group : List.of("", "..", "../brokers", "a/", "a\0", "x".repeat(256))) {
+            zkOffsets.commit(group, Map.of(partition, 1L), errors::add);
+            zkOffsets.fetch(
+                    group,
+                    List.of(partition),
+                    found -> errors.add(found.apply(partition).error()));
+        }
+        broker.scheduler.runReady();
+        assertThat(errors).hasSize(12).containsOnly(ErrorCode.INVALID_GROUP_ID);
     }
 
     /** As in Kafka; without the error, the offset would seem to be deleted. */

@@ -34,7 +34,7 @@ class ApiKeyTest {
         List<Integer> expected = Stream.of(
                         range(0, 33),
                         range(35, 51),
-                        range(55, 57),
+                        range(55, 58),
                         range(60, 61),
                         range(65, 69),
                         range(71, 72),
