@@ -61,8 +61,8 @@ final class OffsetLookup {
         return found;
     }
 
-    /** Answers ListOffsets version 0, which predates record timestamps. */
-    static List<Long> findSegments(Log log, long timestamp, int maxOffsets, long nowMs) {
+    /** Answers ListOffsets version 0, which predates record timestamps; no offset is above {@code end}. */
+    static List<Long> findSegments(Log log, long timestamp, int maxOffsets, long end, long nowMs) {
         if (timestamp == EARLIEST) {
             return maxOffsets < 1 ? List.of() : List.of(log.logStartOffset());
         }
@@ -71,7 +71,7 @@ final class OffsetLookup {
         Collections.reverse(starts);
         return starts.stream()
                 .dropWhile(start -> timestamp != LATEST && start.timestamp() > timestamp)
-                .map(start -> Math.min(start.offset(), log.highWatermark()))
+                .map(start -> Math.min(start.offset(), end))
                 .distinct()
                 .limit(Math.max(0, maxOffsets))
                 .toList();

@@ -186,15 +186,19 @@ public final class Reads {
     }
 
     /**
-     * The base offsets of segments, and the end of the log for consumers, newest first: the answer to clients from
-     * before records had timestamps.
+     * The base offsets of segments, and the end of the log, newest first: the answer to clients from before records had
+     * timestamps. Only brokers and tools that ask a chosen replica learn of offsets above the high watermark.
      *
      * @param timestamp of the last append; −1 for any, −2 for the log's start alone
      * @throws ApiException with the error for the response
      */
-    public List<Long> findSegments(long timestamp, int maxOffsets) {
-        leadership.in(UNKNOWN_EPOCH);
-        return OffsetLookup.findSegments(log, timestamp, maxOffsets, clock.wallMs());
+    public List<Long> findSegments(Reader reader, long timestamp, int maxOffsets) {
+        Reader.Consumer consumer = reader instanceof Reader.Consumer client ? client : null;
+        if (consumer == null || !isReadableFollowerFor(consumer)) {
+            leadership.in(UNKNOWN_EPOCH);
+        }
+        long end = consumer == null || consumer.mayReadFollowers() ? log.endOffset() : log.highWatermark();
+        return OffsetLookup.findSegments(log, timestamp, maxOffsets, end, clock.wallMs());
     }
 
     /**

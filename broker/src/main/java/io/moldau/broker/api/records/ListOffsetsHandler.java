@@ -109,7 +109,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         if (query.version() < ListOffsetsPartitionResponse.OFFSET_SINCE) {
             return ListOffsetsPartitionResponse.builder()
                     .partitionIndex(requested.partitionIndex())
-                    .oldStyleOffsets(partition.reads().findSegments(requested.timestamp(), requested.maxNumOffsets()))
+                    .oldStyleOffsets(partition
+                            .reads()
+                            .findSegments(query.reader(), requested.timestamp(), requested.maxNumOffsets()))
                     .build();
         }
         return found(
@@ -125,7 +127,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     }
 
     private static void check(Query query) {
-        if (query.duplicate()) {
+        if (query.duplicate() && query.version() >= ListOffsetsPartitionResponse.OFFSET_SINCE) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "partition named twice");
         }
         if (query.partition().timestamp() < oldestSpecial(query.version())) {
