@@ -96,17 +96,21 @@ final class ControlPlane implements Part {
         this.partitions = partitions;
         this.controllerRequests = new ControllerRequests(id, ports.controllerLoop(), ports.store(), metadata, replicas);
         this.otherBrokers = new NetworkChannel(dialer, listener);
-        this.controller = new Controller(new ControllerContext(
-                ports.store(),
-                ports.controllerLoop(),
-                ports.clock(),
-                ports.random(),
-                new Publisher(new LocalChannel(id, controllerRequests, otherBrokers, otherBrokers.metrics()), listener),
-                id,
-                broker.clusterId(),
-                policy(config.control()),
-                growingTopics(config.topicCreation()),
-                ports.alarms()));
+        this.controller = new Controller(
+                new ControllerContext(
+                        ports.store(),
+                        ports.controllerLoop(),
+                        ports.clock(),
+                        ports.random(),
+                        new Publisher(
+                                new LocalChannel(id, controllerRequests, otherBrokers, otherBrokers.metrics()),
+                                listener),
+                        id,
+                        broker.clusterId(),
+                        policy(config.control()),
+                        growingTopics(config.topicCreation()),
+                        ports.alarms()),
+                config.topicCreation().deletable());
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);

@@ -47,6 +47,7 @@ final class ActiveController implements Publisher.Listener {
 
     private final ControllerContext context;
     private final ElectedEpoch elected;
+    private final boolean deletesTopics;
     private final Consumer<ActiveController> onBroken;
     private final Lifetime lifetime = new Lifetime();
     private final EpochReads reads;
@@ -55,6 +56,7 @@ final class ActiveController implements Publisher.Listener {
     private final RollCalls rollCalls;
     private final Reassignments reassignments;
     private final ZkReassignments zkReassignments;
+    private final ZkElections zkElections;
     private final IsrNotifications isrNotifications;
     private final UncleanRecoveries uncleanRecoveries;
     private final ReplicaDismissals dismissals;
@@ -71,11 +73,13 @@ final class ActiveController implements Publisher.Listener {
     ActiveController(
             ControllerContext context,
             ElectedEpoch elected,
+            boolean deletesTopics,
             DeletionWaiters deletionWaiters,
             ControllerMetrics metrics,
             Consumer<ActiveController> onBroken) {
         this.context = context;
         this.elected = elected;
+        this.deletesTopics = deletesTopics;
         this.onBroken = onBroken;
         this.reads = new EpochReads(context.store(), lifetime, this::onReadFailure);
         this.decisions = new Decisions(
@@ -88,11 +92,12 @@ final class ActiveController implements Publisher.Listener {
                 context.publisher(),
                 this::onApplied,
                 this::abortEpoch);
-        this.deletions =
-                new TopicDeletionManager(reads, context.loop(), context.publisher(), decisions, deletionWaiters);
+        this.deletions = new TopicDeletionManager(
+                reads, context.loop(), context.publisher(), decisions, deletionWaiters, deletesTopics);
         this.rollCalls = new RollCalls(decisions, context.publisher());
         this.reassignments = new Reassignments(decisions, rollCalls);
         this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);
+        this.zkElections = new ZkElections(reads, decisions);
         this.isrNotifications = new IsrNotifications(reads, decisions);
         LogEndRequests logEnds = new LogEndRequests(decisions, context.publisher(), context.loop(), lifetime);
         this.uncleanRecoveries = new UncleanRecoveries(decisions, logEnds, context.loop(), context.clock(), lifetime);
@@ -187,7 +192,8 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "begin of the controller epoch",
-                image -> ControllerFailover.begin(change, suspects.without(first), configs, deleting));
+                image -> ControllerFailover.begin(
+                        change, suspects.without(first), configs, deletesTopics ? deleting : List.of()));
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,
                 "all topics",
@@ -210,6 +216,7 @@ final class ActiveController implements Publisher.Listener {
         topicWatcher.watch();
         deletions.watch();
         zkReassignments.watch();
+        zkElections.watch();
         isrNotifications.watch();
         offlineReplicas.watch();
     }

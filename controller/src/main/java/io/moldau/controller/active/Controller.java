@@ -59,6 +59,7 @@ public final class Controller {
     private static final int QUICK_RETRIES = 5;
 
     private final ControllerContext context;
+    private final boolean deletesTopics;
     private final Election election;
     private final Map<ConfigEntity, Map<String, String>> configs = new HashMap<>();
     private final DeletionWaiters deletionWaiters = new DeletionWaiters();
@@ -75,8 +76,15 @@ public final class Controller {
     private long lastAbortMs;
     private int abortsInARow;
 
+    /** A controller that may delete topics. */
     public Controller(ControllerContext context) {
+        this(context, true);
+    }
+
+    /** @param deletesTopics whether it obeys the marks for deletion that it finds in the store */
+    public Controller(ControllerContext context, boolean deletesTopics) {
         this.context = context;
+        this.deletesTopics = deletesTopics;
         this.standby = new StandbyTopics(context.store(), context.loop());
         this.election = new Election(context.store(), context.clock(), context.brokerId(), new Election.Listener() {
             @Override
@@ -170,8 +178,8 @@ public final class Controller {
     }
 
     /**
-     * Runs {@code onDeleted}, on the loop, when a topic that is marked for deletion is deleted: at once when it is not
-     * marked, and never when another broker becomes the controller before.
+     * Runs {@code onDeleted}, on the loop, when a topic that is marked for deletion is deleted, or only its offline
+     * replicas are left: at once when it is not marked, and never when another broker becomes the controller before.
      */
     public void awaitDeletion(String topic, Runnable onDeleted) {
         context.loop().run(() -> {
@@ -338,7 +346,7 @@ public final class Controller {
 
     private void begin(ElectedEpoch elected) {
         end();
-        active = new ActiveController(context, elected, deletionWaiters, metrics, this::onBroken);
+        active = new ActiveController(context, elected, deletesTopics, deletionWaiters, metrics, this::onBroken);
         active.begin(Collections.unmodifiableMap(configs), standby);
     }
 

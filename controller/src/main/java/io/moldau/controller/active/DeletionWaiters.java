@@ -1,18 +1,18 @@
 package io.moldau.controller.active;
 
-import io.moldau.controller.cluster.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
- * Requests that wait until a topic is deleted. They outlive a controller epoch that this broker renews, because the
+ * Requests that wait until a topic is deleted as far as is possible now. They outlive a controller epoch that this broker renews, because the
  * deletion continues in the next. Lives on the controller's loop.
  */
 final class DeletionWaiters {
 
-    /** Further requests time out. */
+    /** Further requests end with their timers. */
     private static final int MAX_WAITING = 10_000;
 
     private final Map<String, List<Runnable>> waiting = new HashMap<>();
@@ -25,11 +25,11 @@ final class DeletionWaiters {
         }
     }
 
-    /** Notifies the requests whose topic is not being deleted any more. */
-    void recheck(ClusterImage image) {
+    /** Notifies the requests for the topics that pass a test. */
+    void release(Predicate<String> isDeleted) {
         List<Runnable> due = new ArrayList<>();
         waiting.entrySet().removeIf(entry -> {
-            boolean deleted = !image.deleting().contains(entry.getKey());
+            boolean deleted = isDeleted.test(entry.getKey());
             if (deleted) {
                 due.addAll(entry.getValue());
             }
@@ -39,7 +39,7 @@ final class DeletionWaiters {
         due.forEach(Runnable::run);
     }
 
-    /** Another broker is the controller: the requests time out. */
+    /** Another broker is the controller: the requests end with their timers. */
     void clear() {
         waiting.clear();
         count = 0;

@@ -48,7 +48,7 @@ final class Reassignments {
         if (waiting.size() >= Decisions.MAX_WAITING) {
             callback.accept(Optional.empty());
         } else {
-            begin(targets, decisions::request, callback);
+            begin(targets, false, callback);
         }
     }
 
@@ -56,43 +56,37 @@ final class Reassignments {
     void adopt(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        begin(targets, decisions::submit, callback);
-    }
-
-    /** {@link Decisions#request} or {@link Decisions#submit}. */
-    private interface Submission {
-        <R> void add(
-                ControllerEvent kind,
-                String name,
-                Function<ClusterImage, Decision<R>> policy,
-                Consumer<Optional<R>> callback);
+        begin(targets, true, callback);
     }
 
     private void begin(
             Map<TopicPartition, Optional<List<Integer>>> targets,
-            Submission submission,
+            boolean isStored,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
         // An earlier request that still waits must not overrule this one afterwards.
         waiting.forEach(earlier -> earlier.open.keySet().removeAll(targets.keySet()));
         rollCalls.advance();
-        new Request(targets, submission, callback).await();
+        new Request(targets, isStored, callback).await();
     }
 
     /** Targets that are decided on when none removes a replica in favour of brokers that may all be dead. */
     private final class Request {
         private final Set<TopicPartition> partitions;
         private final Map<TopicPartition, Optional<List<Integer>>> open;
-        private final Submission submission;
+
+        /** Whether a tool has written the targets to the store. */
+        private final boolean isStored;
+
         private final Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback;
         private boolean isSafe;
 
         Request(
                 Map<TopicPartition, Optional<List<Integer>>> targets,
-                Submission submission,
+                boolean isStored,
                 Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
             this.partitions = targets.keySet();
             this.open = new LinkedHashMap<>(targets);
-            this.submission = submission;
+            this.isStored = isStored;
             this.callback = callback;
         }
 
@@ -100,14 +94,17 @@ final class Reassignments {
             waiting.add(this);
             rollCalls.await(image -> Reassignment.keepers(image, open), answered -> {
                 waiting.remove(this);
-                submission.add(
-                        ControllerEvent.PARTITION_REASSIGNMENT,
-                        "reassignment of " + open.size() + " partitions",
-                        image -> {
-                            isSafe = answered.test(image); // decisions ahead of this one may have changed an ISR
-                            return Reassignment.request(image, isSafe ? open : Map.of());
-                        },
-                        this::onDecided);
+                String name = "reassignment of " + open.size() + " partitions";
+                Function<ClusterImage, Decision<Map<TopicPartition, Result<Boolean>>>> policy = image -> {
+                    isSafe = answered.test(image); // decisions ahead of this one may have changed an ISR
+                    Map<TopicPartition, Optional<List<Integer>>> targets = isSafe ? open : Map.of();
+                    return isStored ? Reassignment.adopt(image, targets) : Reassignment.request(image, targets);
+                };
+                if (isStored) {
+                    decisions.submit(ControllerEvent.PARTITION_REASSIGNMENT, name, policy, this::onDecided);
+                } else {
+                    decisions.request(ControllerEvent.PARTITION_REASSIGNMENT, name, policy, this::onDecided);
+                }
             });
         }
 

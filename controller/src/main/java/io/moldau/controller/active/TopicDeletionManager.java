@@ -13,14 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the topics that are marked for deletion: first all replicas, then the topic's nodes. The deletion waits while
- * a broker with a replica is dead or the replica's log directory has failed: the replica would otherwise come back as
- * an orphan. Lives on the controller's loop, for one controller epoch.
+ * Deletes the topics that are marked for deletion: first all replicas, then the topic's nodes. Live brokers delete their
+ * replicas at once. The nodes stay while a broker with a replica is dead or the replica's log directory has failed: the
+ * replica would otherwise come back as an orphan.
+ * Lives on the controller's loop, for one controller epoch.
  */
 final class TopicDeletionManager {
 
@@ -33,6 +35,7 @@ final class TopicDeletionManager {
     private final Publisher publisher;
     private final Decisions decisions;
     private final DeletionWaiters waiters;
+    private final boolean isEnabled;
     private final Map<String, Attempt> attempts = new HashMap<>();
 
     /** The nodes of topics whose replicas are deleted. While there are any, a decision to delete them is under way. */
@@ -41,19 +44,36 @@ final class TopicDeletionManager {
     /** Topics whose deletion waits for a broker or log directory, so that each is logged once. */
     private final Set<String> suspended = new HashSet<>();
 
+    /** @param isEnabled whether topics may be deleted; if not, it removes the marks that tools write */
     TopicDeletionManager(
-            EpochReads reads, Loop loop, Publisher publisher, Decisions decisions, DeletionWaiters waiters) {
+            EpochReads reads,
+            Loop loop,
+            Publisher publisher,
+            Decisions decisions,
+            DeletionWaiters waiters,
+            boolean isEnabled) {
         this.reads = reads;
         this.loop = loop;
         this.publisher = publisher;
         this.decisions = decisions;
         this.waiters = waiters;
+        this.isEnabled = isEnabled;
     }
 
     /** The requests to delete the replicas of one topic, sent to the brokers as they were registered at that time. */
     private static final class Attempt {
-        private final Map<Integer, Long> epochs = new HashMap<>();
-        private final Set<Integer> unanswered = new HashSet<>();
+
+        private final Map<Integer, Long> epochs;
+        private final Set<Integer> unanswered;
+
+        /** Whether all replicas were online; if not, another attempt follows when they are. */
+        private final boolean isWhole;
+
+        Attempt(Map<Integer, Long> epochs, boolean isWhole) {
+            this.epochs = epochs;
+            this.unanswered = new HashSet<>(epochs.keySet());
+            this.isWhole = isWhole;
+        }
     }
 
     /** Begins the deletions that other brokers and tools mark in the store, from now on. */
@@ -62,6 +82,15 @@ final class TopicDeletionManager {
     }
 
     private void onMarks(List<String> marks) {
+        if (!isEnabled) {
+            if (!marks.isEmpty()) {
+                LOG.warn(
+                        "delete.topic.enable=false: keeps the topics that are marked for deletion, and removes the marks: {}",
+                        marks);
+                decisions.submit(ControllerEvent.TOPIC_DELETION, "refused marks", image -> TopicDeletion.refuse(marks));
+            }
+            return;
+        }
         ClusterImage listed = decisions.image();
         decisions.submit(
                 ControllerEvent.TOPIC_DELETION,
@@ -74,39 +103,51 @@ final class TopicDeletionManager {
                 });
     }
 
-    /** Begins the deletions that are possible now, and abandons those with a broker that died. */
+    /** Begins the deletions anew whose brokers or replicas have come or gone. */
     void advance(ClusterImage image) {
-        waiters.recheck(image);
         attempts.entrySet().removeIf(entry -> isStale(image, entry.getKey(), entry.getValue()));
         suspended.removeIf(name -> !image.deleting().contains(name));
         for (String name : image.deleting()) {
             TopicImage topic = image.topic(name);
             if (topic != null && !attempts.containsKey(name)) {
-                if (TopicDeletion.isPossible(image, topic)) {
-                    begin(image, topic);
-                } else if (suspended.add(name)) {
-                    LOG.info(
-                            "deletion of topic {} waits until all its replicas on {} are online", name, brokers(topic));
-                }
+                begin(image, topic);
             }
         }
+        waiters.release(this::isDoneForNow);
     }
 
-    /** Runs {@code onDeleted} when the topic is deleted; at once when it is not marked for deletion. */
+    /** Runs {@code onDeleted} when the topic is deleted, or only its offline replicas are left; perhaps at once. */
     void await(String topic, Runnable onDeleted) {
-        if (!decisions.image().deleting().contains(topic)) {
+        if (isDoneForNow(topic)) {
             onDeleted.run();
         } else {
             waiters.add(topic, onDeleted);
         }
     }
 
+    private boolean isDoneForNow(String name) {
+        Attempt attempt = attempts.get(name);
+        return !decisions.image().deleting().contains(name)
+                || (attempt != null && !attempt.isWhole && attempt.unanswered.isEmpty());
+    }
+
     private static boolean isStale(ClusterImage image, String name, Attempt attempt) {
-        return !image.deleting().contains(name)
-                || !attempt.epochs.entrySet().stream().allMatch(entry -> {
-                    BrokerRegistration broker = image.brokers().get(entry.getKey());
-                    return broker != null && broker.epoch() == entry.getValue();
-                });
+        TopicImage topic = image.topic(name);
+        return topic == null
+                || !image.deleting().contains(name)
+                || !attempt.epochs.equals(liveEpochs(image, topic))
+                || attempt.isWhole != TopicDeletion.isPossible(image, topic);
+    }
+
+    private static Map<Integer, Long> liveEpochs(ClusterImage image, TopicImage topic) {
+        Map<Integer, Long> epochs = new TreeMap<>();
+        for (int id : brokers(topic)) {
+            BrokerRegistration broker = image.brokers().get(id);
+            if (broker != null) {
+                epochs.put(id, broker.epoch());
+            }
+        }
+        return epochs;
     }
 
     private static Set<Integer> brokers(TopicImage topic) {
@@ -116,24 +157,22 @@ final class TopicDeletionManager {
     }
 
     private void begin(ClusterImage image, TopicImage topic) {
-        Attempt attempt = new Attempt();
-        attempts.put(topic.name(), attempt);
-        List<BrokerRegistration> brokers = brokers(topic).stream()
-                .map(id -> Objects.requireNonNull(image.brokers().get(id)))
-                .toList();
-        for (BrokerRegistration broker : brokers) {
-            attempt.epochs.put(broker.id(), broker.epoch());
-            attempt.unanswered.add(broker.id());
+        String name = topic.name();
+        Map<Integer, Long> epochs = liveEpochs(image, topic);
+        Attempt attempt = new Attempt(epochs, TopicDeletion.isPossible(image, topic));
+        attempts.put(name, attempt);
+        if (!attempt.isWhole && suspended.add(name)) {
+            LOG.info("deletion of topic {} ends when all its replicas on {} are online", name, brokers(topic));
         }
-        for (BrokerRegistration broker : brokers) {
+        for (int id : epochs.keySet()) {
             publisher.deleteReplicas(
                     image,
-                    broker,
+                    Objects.requireNonNull(image.brokers().get(id)),
                     topic,
-                    reads.lifetime().bind(deleted -> onReplicaResponse(topic.name(), attempt, broker.id(), deleted)));
+                    reads.lifetime().bind(deleted -> onReplicaResponse(name, attempt, id, deleted)));
         }
-        if (brokers.isEmpty()) {
-            deleteNodes(topic.name(), attempt);
+        if (attempt.isWhole && epochs.isEmpty()) {
+            deleteNodes(name, attempt);
         }
     }
 
@@ -141,7 +180,11 @@ final class TopicDeletionManager {
         if (attempts.get(name) != attempt) {
             return;
         }
-        if (!deleted) {
+        if (!attempt.isWhole) {
+            if (attempt.unanswered.remove(brokerId) && attempt.unanswered.isEmpty()) {
+                waiters.release(name::equals);
+            }
+        } else if (!deleted) {
             LOG.warn("broker {} did not delete its replicas of topic {}: tries again", brokerId, name);
             retry(name);
         } else if (attempt.unanswered.remove(brokerId) && attempt.unanswered.isEmpty()) {

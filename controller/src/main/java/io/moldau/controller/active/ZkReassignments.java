@@ -1,29 +1,28 @@
 package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.policy.Reassignment;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.ReassignmentNode;
-import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reassignments that a tool wrote to the store, as tools did before there was a request for it (KIP-455). The
- * controller carries them out like any other and deletes their node when all have completed, which is what these tools
- * wait for. Lives on the controller's loop.
+ * controller carries them out like any other, takes each out of the node when it has completed, and deletes the node with
+ * the last: these tools follow the progress there. Lives on the controller's loop.
  */
 final class ZkReassignments {
 
@@ -33,10 +32,13 @@ final class ZkReassignments {
     private final Decisions decisions;
     private final Reassignments reassignments;
 
-    /** The latest reassignment in progress, or null. */
-    private @Nullable Plan running;
+    /** The node as this controller has read or written it last. */
+    private @Nullable Revision known;
 
-    private record Plan(int version, Set<TopicPartition> partitions) {}
+    /** The targets in that node; none while they are being begun, or the node is being written. */
+    private Map<TopicPartition, List<Integer>> running = Map.of();
+
+    private record Revision(long czxid, int version) {}
 
     ZkReassignments(EpochReads reads, Decisions decisions, Reassignments reassignments) {
         this.reads = reads;
@@ -54,50 +56,79 @@ final class ZkReassignments {
     }
 
     private void begin(StoredNode node) {
-        Map<TopicPartition, Optional<List<Integer>>> targets = new LinkedHashMap<>();
-        try {
-            ReassignmentNode.decode(node.data())
-                    .forEach((partition, replicas) -> targets.put(partition, Optional.of(replicas)));
-        } catch (MalformedNodeException e) {
-            LOG.error("{} ignored: {}", StorePaths.REASSIGNMENT, e.getMessage());
-            delete(node.version());
+        Revision revision = new Revision(node.czxid(), node.version());
+        if (revision.equals(known)) {
             return;
         }
-        reassignments.adopt(targets, done -> done.ifPresent(results -> track(node.version(), results)));
+        known = revision;
+        running = Map.of();
+        Map<TopicPartition, List<Integer>> targets;
+        try {
+            targets = ReassignmentNode.decode(node.data());
+        } catch (MalformedNodeException e) {
+            LOG.error("{} ignored: {}", StorePaths.REASSIGNMENT, e.getMessage());
+            keep(revision, Map.of());
+            return;
+        }
+        Map<TopicPartition, Optional<List<Integer>>> orders = new LinkedHashMap<>();
+        targets.forEach((partition, replicas) -> orders.put(partition, Optional.of(replicas)));
+        reassignments.adopt(orders, done -> done.ifPresent(results -> onBegun(revision, targets, results)));
     }
 
-    private void track(int version, Map<TopicPartition, Result<Boolean>> results) {
-        Set<TopicPartition> accepted = new LinkedHashSet<>();
+    private void onBegun(
+            Revision revision,
+            Map<TopicPartition, List<Integer>> targets,
+            Map<TopicPartition, Result<Boolean>> results) {
         results.forEach((partition, result) -> {
-            if (result.rejection() == null) {
-                accepted.add(partition);
-            } else {
+            if (result.rejection() != null) {
                 LOG.warn("{}: not reassigned: {}", partition, result.message());
             }
         });
-        running = new Plan(version, accepted);
-        reassignments.track(accepted);
-        advance(decisions.image());
-    }
-
-    /** Deletes the node when all its reassignments have completed. */
-    void advance(ClusterImage image) {
-        Plan now = running;
-        if (now != null && now.partitions().stream().noneMatch(key -> Reassignment.isRunning(image, key))) {
-            running = null;
-            delete(now.version());
+        if (!revision.equals(known)) {
+            return;
+        }
+        if (targets.isEmpty()) {
+            keep(revision, targets);
+        } else {
+            running = targets;
+            advance(decisions.image());
         }
     }
 
-    /** Deletes the node unless a tool has written another reassignment, which is still to be carried out. */
-    private void delete(int version) {
-        reads.store()
-                .commit(
-                        List.of(new StoreOp.Delete(StorePaths.REASSIGNMENT, version)),
-                        reads.lifetime().bind(deleted -> {
-                            if (deleted.failedWith(StoreError.CONNECTION_LOSS)) {
-                                reads.onFailure().accept(deleted);
-                            }
-                        }));
+    /**
+     * Takes the partitions out of the node that no longer move to its targets: they have arrived, were refused, or a
+     * request has overruled the tool. The next controller would begin them again.
+     */
+    void advance(ClusterImage image) {
+        if (running.isEmpty()) {
+            return;
+        }
+        Map<TopicPartition, List<Integer>> left = new LinkedHashMap<>(running);
+        left.entrySet().removeIf(entry -> !movesTo(image, entry.getKey(), entry.getValue()));
+        if (left.size() < running.size()) {
+            keep(Objects.requireNonNull(known), left);
+        }
+    }
+
+    private static boolean movesTo(ClusterImage image, TopicPartition key, List<Integer> target) {
+        PartitionImage partition = Reassignment.find(image, key);
+        return partition != null
+                && !partition.assignment().isSettled()
+                && partition.assignment().target().equals(target);
+    }
+
+    /** Leaves these partitions in the node, or deletes it if there are none. */
+    private void keep(Revision revision, Map<TopicPartition, List<Integer>> left) {
+        running = Map.of();
+        StoreOp op = left.isEmpty()
+                ? new StoreOp.Delete(StorePaths.REASSIGNMENT, revision.version())
+                : StoreOp.set(StorePaths.REASSIGNMENT, ReassignmentNode.encode(left), revision.version());
+        reads.answerTool(op, () -> {
+            if (revision.equals(known) && !left.isEmpty()) {
+                known = new Revision(revision.czxid(), revision.version() + 1);
+                running = left;
+                advance(decisions.image());
+            }
+        });
     }
 }

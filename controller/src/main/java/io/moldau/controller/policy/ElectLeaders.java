@@ -35,7 +35,9 @@ public final class ElectLeaders {
 
     private Result<Integer> elect(TopicPartition key) {
         PartitionImage partition = Reassignment.find(image, key);
-        if (partition == null) {
+        if (image.deleting().contains(key.topic())) {
+            return Result.rejected(ErrorCode.INVALID_TOPIC_EXCEPTION, "the topic is being deleted");
+        } else if (partition == null) {
             return Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
         }
         LeaderAndIsr now = partition.leadership();

@@ -47,8 +47,10 @@ public final class PartitionCreation {
 
     private Result<String> grow(NewPartitions request) {
         TopicImage topic = image.topic(request.topic());
-        if (topic == null || image.deleting().contains(request.topic())) {
+        if (topic == null) {
             return Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic of this name");
+        } else if (image.deleting().contains(request.topic())) {
+            return Result.rejected(ErrorCode.INVALID_TOPIC_EXCEPTION, "the topic is being deleted");
         }
         Optional<Rejection> rejection = check(topic, request);
         if (rejection.isPresent()) {

@@ -50,9 +50,20 @@ public final class Reassignment {
      */
     public static Decision<Map<TopicPartition, Result<Boolean>>> request(
             ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets) {
+        return request(image, targets, image::isLive);
+    }
+
+    /** The same for the order of a tool in the store, which may name a broker that is down, and then waits for it. */
+    public static Decision<Map<TopicPartition, Result<Boolean>>> adopt(
+            ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets) {
+        return request(image, targets, id -> id >= 0);
+    }
+
+    private static Decision<Map<TopicPartition, Result<Boolean>>> request(
+            ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets, IntPredicate mayJoin) {
         Reassignment reassignment = new Reassignment(image);
         Map<TopicPartition, Result<Boolean>> results = new LinkedHashMap<>();
-        targets.forEach((key, target) -> results.put(key, reassignment.request(key, target)));
+        targets.forEach((key, target) -> results.put(key, reassignment.request(key, target, mayJoin)));
         List.copyOf(reassignment.moved.keySet()).forEach(topic -> reassignment.refuseIfTooLarge(topic, results));
         reassignment.storeAssignments();
         reassignment.storeLeaderships();
@@ -148,7 +159,7 @@ public final class Reassignment {
         return topic == null || image.deleting().contains(key.topic()) ? null : topic.partition(key.partition());
     }
 
-    private Result<Boolean> request(TopicPartition key, Optional<List<Integer>> target) {
+    private Result<Boolean> request(TopicPartition key, Optional<List<Integer>> target, IntPredicate mayJoin) {
         PartitionImage partition = find(image, key);
         if (partition == null) {
             return Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
@@ -157,7 +168,7 @@ public final class Reassignment {
         if (target.isEmpty() && now.isSettled()) {
             return Result.rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, "the partition is not being reassigned");
         }
-        Optional<String> problem = target.flatMap(replicas -> problemOf(image, replicas, now));
+        Optional<String> problem = target.flatMap(replicas -> problemOf(image, replicas, now, mayJoin));
         if (problem.isPresent()) {
             return Result.rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem.get());
         }
@@ -193,13 +204,18 @@ public final class Reassignment {
     }
 
     static Optional<String> problemOf(ClusterImage image, List<Integer> target, Assignment now) {
+        return problemOf(image, target, now, image::isLive);
+    }
+
+    private static Optional<String> problemOf(
+            ClusterImage image, List<Integer> target, Assignment now, IntPredicate mayJoin) {
         if (target.isEmpty()) {
             return Optional.of("a partition needs at least one replica");
         } else if (new HashSet<>(target).size() != target.size()) {
             return Optional.of("brokers " + target + " name one broker twice");
         }
         return target.stream()
-                .filter(id -> !now.replicas().contains(id) && !image.isLive(id))
+                .filter(id -> !now.replicas().contains(id) && !mayJoin.test(id))
                 .findFirst()
                 .map(id -> "broker " + id + " is not alive; these are: "
                         + image.brokers().keySet());

@@ -26,16 +26,20 @@ public final class TopicDeletion {
 
     private TopicDeletion() {}
 
-    /** Marks topics for deletion; a result holds the topic's name. A topic that is already marked is not an error. */
+    /** Marks topics for deletion; a result holds the topic's name. A topic that is already marked is unknown to clients. */
     public static Decision<List<Result<String>>> request(ClusterImage image, List<TopicReference> topics) {
         Decision.Builder builder = new Decision.Builder();
         List<Result<String>> results = new ArrayList<>(topics.size());
-        Set<String> marked = new HashSet<>(image.deleting());
+        Set<String> marked = new HashSet<>();
         for (TopicReference reference : topics) {
             String name = reference.name();
             TopicImage topic = image.topic(name);
             if (topic == null) {
                 results.add(Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic of this name"));
+                continue;
+            } else if (image.deleting().contains(name)) {
+                results.add(
+                        Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic is already being deleted"));
                 continue;
             } else if (!reference.refersTo(topic)) {
                 results.add(Result.rejected(ErrorCode.UNKNOWN_TOPIC_ID, "the topic with this id was deleted"));
@@ -75,6 +79,13 @@ public final class TopicDeletion {
             }
         }
         return builder.answer(certain);
+    }
+
+    /** Deletes the marks of tools, for a controller that may not delete topics. */
+    public static Decision<Boolean> refuse(Collection<String> marks) {
+        Decision.Builder builder = new Decision.Builder();
+        marks.forEach(name -> builder.discard(StorePaths.deletion(name)));
+        return builder.answer(true);
     }
 
     /** Whether every replica can be deleted now: none is on a dead broker or on a failed log directory. */

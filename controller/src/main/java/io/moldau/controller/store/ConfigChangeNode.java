@@ -3,6 +3,7 @@ package io.moldau.controller.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** {@code /config/changes/config_change_<seq>}: names an entity whose settings changed. Version 1 is read as well. */
 public final class ConfigChangeNode {
@@ -26,6 +27,9 @@ public final class ConfigChangeNode {
         String path = root.path("version").asInt() == 1
                 ? Json.requiredText(what, root, "entity_type") + "/" + Json.requiredText(what, root, "entity_name")
                 : Json.requiredText(what, root, "entity_path");
+        if (!Stream.of(path.split("/", -1)).allMatch(StorePaths::isValidName)) {
+            throw new MalformedNodeException(what + " names no valid node");
+        }
         for (ConfigEntity.Kind kind : ConfigEntity.Kind.values()) {
             String prefix = kind.path() + "/";
             if (path.startsWith(prefix)) {

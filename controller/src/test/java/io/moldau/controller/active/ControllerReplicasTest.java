@@ -11,6 +11,7 @@ import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.PartitionStateNode;
+import io.moldau.controller.store.PreferredElectionNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
@@ -352,9 +353,103 @@ class ControllerReplicasTest extends ControllerScene {
         topicOn(one, 1);
         one.write(written("{\"topic\":\"t\"}"));
         assertThat(tree.paths()).doesNotContain(StorePaths.REASSIGNMENT);
-        one.write(written(wanted(0, 9)));
-        assertThat(tree.paths()).as("no such broker").doesNotContain(StorePaths.REASSIGNMENT);
-        assertThat(one.isController()).isTrue();
+        for (String partitions : List.of(wanted(0, -1), wanted(0, 1, 1), wanted(0), wanted(-1, 1), "")) {
+            one.write(written(partitions));
+            assertThat(tree.paths()).as(partitions).doesNotContain(StorePaths.REASSIGNMENT);
+        }
+        assertThat(tree.text(StorePaths.CONTROLLER_EPOCH)).isEqualTo("1");
+    }
+
+    @Test
+    void aWrittenReassignmentWaitsForABrokerThatIsDown() {
+        Node one = new Node(1).start();
+        Uuid id = topicOn(one, 1);
+        one.write(written(wanted(0, 2)));
+        assertThat(tree.paths()).contains(StorePaths.REASSIGNMENT);
+        new Node(2).start();
+        inSync(one, id, 1, 1, 1, 1, 2);
+        assertThat(tree.text("/brokers/topics/t")).contains("{\"0\":[2]},\"adding_replicas\":{}");
+        assertThat(tree.paths()).doesNotContain(StorePaths.REASSIGNMENT);
+    }
+
+    /** Tools read the progress there, and the next controller must not repeat what a request has cancelled. */
+    @Test
+    void theNodeOfAWrittenReassignmentKeepsOnlyWhatStillMoves() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        new Node(3).start();
+        List<Integer> here = List.of(1);
+        one.create(new NewTopic("t", -1, -1, Map.of(0, here, 1, here, 2, here, 3, here), Map.of()));
+        one.write(written(String.join(",", wanted(0, 1), wanted(1, 2), wanted(2, 2), wanted(3, 2), wanted(7, 2))));
+        assertThat(tree.text(StorePaths.REASSIGNMENT))
+                .isEqualTo("{\"version\":1,\"partitions\":[%s,%s,%s]}", wanted(1, 2), wanted(2, 2), wanted(3, 2));
+
+        one.controller.reassign(
+                Map.of(
+                        new TopicPartition("t", 1),
+                        Optional.empty(),
+                        new TopicPartition("t", 2),
+                        Optional.of(List.of(3))),
+                results -> {});
+        scheduler.runReady();
+        assertThat(tree.text(StorePaths.REASSIGNMENT)).isEqualTo("{\"version\":1,\"partitions\":[%s]}", wanted(3, 2));
+        one.store.loseAnswersOfCommits(1);
+        one.create(topic("u", 1, 1));
+        scheduler.advance(1_000);
+        assertThat(tree.text(StorePaths.CONTROLLER_EPOCH)).isEqualTo("2");
+        assertThat(tree.text("/brokers/topics/t")).contains("\"adding_replicas\":{\"2\":[3],\"3\":[2]}");
+    }
+
+    /** Partition t-0 prefers broker 2, and broker 1 leads it. */
+    private Node withDisplacedLeader() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        topicOn(one, 1, 2);
+        one.write(written(wanted(0, 2, 1)));
+        assertThat(tree.text(StorePaths.partitionState("t", 0))).contains("\"leader\":1,");
+        return one;
+    }
+
+    private static StoreOp election(String json) {
+        return StoreOp.create(PreferredElectionNode.PATH, bytes(json.replace('\'', '"')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "nonsense",
+                "{}",
+                "{'partitions':[]}",
+                "{'partitions':[7]}",
+                "{'partitions':[{'topic':'t','partition':-1}]}"
+            })
+    void aWrittenElectionIsHeldAlsoAfterABadOne(String bad) {
+        Node one = withDisplacedLeader();
+        one.write(election(bad));
+        assertThat(tree.paths()).doesNotContain(PreferredElectionNode.PATH);
+        assertThat(tree.text(StorePaths.partitionState("t", 0))).contains("\"leader\":1,");
+
+        one.write(election("{'version':1,'partitions':[{'topic':'none','partition':0},{'topic':'t','partition':0}]}"));
+        assertThat(tree.text(StorePaths.partitionState("t", 0))).contains("\"leader\":2,");
+        assertThat(tree.paths()).doesNotContain(PreferredElectionNode.PATH);
+        assertThat(tree.text(StorePaths.CONTROLLER_EPOCH)).isEqualTo("1");
+    }
+
+    @Test
+    void theNextControllerHoldsAWrittenElection() {
+        Node one = withDisplacedLeader();
+        one.store.suspend();
+        tree.commit(
+                        List.of(
+                                election("{'version':1,'partitions':[{'topic':'t','partition':0}]}"),
+                                new StoreOp.Delete(StorePaths.CONTROLLER, StoreOp.ANY_VERSION)),
+                        tree.newSession())
+                .value();
+        scheduler.runReady();
+        assertThat(tree.text(StorePaths.CONTROLLER_EPOCH)).isEqualTo("2");
+        assertThat(tree.text(StorePaths.partitionState("t", 0))).contains("\"leader\":2,");
+        assertThat(tree.paths()).doesNotContain(PreferredElectionNode.PATH);
     }
 
     private void set(Node at, ConfigEntity entity, String key, String value) {

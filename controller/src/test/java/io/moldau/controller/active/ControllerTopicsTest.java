@@ -313,8 +313,14 @@ class ControllerTopicsTest extends ControllerScene {
         one.create(new NewTopic("t", -1, -1, Map.of(0, List.of(1, 2)), Map.of()));
         two.store.expire();
         scheduler.runReady();
-        one.delete("t");
+        one.brokers.drain();
+        List<String> gone = new ArrayList<>();
+        one.controller.deleteTopics(references("t"), results -> one.controller.awaitDeletion("t", () -> gone.add("t")));
+        scheduler.runReady();
+        assertThat(gone).as("the request does not wait").containsExactly("t");
+        assertThat(one.brokers.drain()).contains("1 StopReplica t-0 delete");
         scheduler.advance(10_000);
+        assertThat(one.brokers.drain()).isEmpty();
         assertThat(tree.paths()).contains("/brokers/topics/t");
         two.store.reconnect();
         scheduler.runReady();

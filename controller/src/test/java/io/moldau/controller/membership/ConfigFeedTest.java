@@ -10,6 +10,7 @@ import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreFixture;
 import io.moldau.controller.store.StoreOp;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -260,5 +261,28 @@ class ConfigFeedTest extends StoreFixture {
         assertThat(seen)
                 .containsOnlyKeys(ConfigEntity.topic("t"), ConfigEntity.topic("bad"))
                 .containsEntry(ConfigEntity.topic("bad"), Optional.of(Map.of(TopicConfig.UNCONFIRMED, "true")));
+    }
+
+    @Test
+    void notificationsOfBothVersionsAreFollowedPastBadOnes() {
+        List<ConfigEntity> seen = new ArrayList<>();
+        start(new ConfigFeed(store, (entity, config) -> seen.add(entity)));
+        for (String json : List.of(
+                "orders",
+                "{'version':2}",
+                "{'version':2,'entity_path':'topics/'}",
+                "{'version':2,'entity_path':'topics/../changes'}",
+                "{'version':2,'entity_path':'planets/mars'}",
+                "{'version':1,'entity_type':'topics','entity_name':'old'}",
+                "{'version':2,'entity_path':'topics/new'}")) {
+            byte[] data = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+            tree.commit(
+                            List.of(new StoreOp.Create(
+                                    "/config/changes/config_change_", data, StoreOp.Lifetime.PERSISTENT_SEQUENTIAL)),
+                            tree.newSession())
+                    .value();
+        }
+        scheduler.runReady();
+        assertThat(seen).containsExactly(ConfigEntity.topic("old"), ConfigEntity.topic("new"));
     }
 }

@@ -1,6 +1,8 @@
 package io.moldau.sim.client;
 
 import io.moldau.config.ClientConfig;
+import io.moldau.controller.store.MemoryTree;
+import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest;
@@ -73,6 +75,7 @@ public final class SimOperator {
     private final SimLoop loop;
     private final ClusterClient client;
     private final AcknowledgedRecords records;
+    private final MemoryTree tree;
     private final Queue<Runnable> requests = new ArrayDeque<>();
     private @Nullable ApiMessage last;
     private ErrorCode lastError = ErrorCode.NONE;
@@ -80,6 +83,7 @@ public final class SimOperator {
     public SimOperator(World world, SimProcess process) {
         this.loop = process.loop("operator");
         this.records = world.records();
+        this.tree = world.zooKeeper().tree();
         this.client = new ClusterClient(
                 ClientConfig.of(Map.of("bootstrap.servers", world.bootstrap(), "metadata.max.age.ms", "2000")),
                 false,
@@ -133,9 +137,14 @@ public final class SimOperator {
                             answer -> answer.responses().get(0).errorCode())
                     .withVersions(0, LAST_DELETE_BY_NAMES));
         });
+        // The response does not wait for offline replicas, and the name is taken until they are deleted.
         add(() -> {
-            records.onTopicDeleted(topic, loop.process().timeline().nowNs());
-            onAnswer(ErrorCode.NONE);
+            if (tree.czxid(StorePaths.deletion(topic)) >= 0) {
+                onAnswer(ErrorCode.REQUEST_TIMED_OUT);
+            } else {
+                records.onTopicDeleted(topic, loop.process().timeline().nowNs());
+                onAnswer(ErrorCode.NONE);
+            }
         });
     }
 

@@ -74,6 +74,13 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                                 topic.name(),
                                 ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                                 "not authorised to alter this topic"));
+            } else if (topic.assignments() != null && topic.assignments().isEmpty()) {
+                results.put(
+                        topic.name(),
+                        result(
+                                topic.name(),
+                                ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                                "the list of assignments is empty; null leaves the choice to the controller"));
             } else {
                 results.put(
                         topic.name(),

@@ -24,6 +24,7 @@ import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.moldau.protocol.message.CreateTopicsResponse;
 import io.moldau.protocol.message.CreateTopicsResponse.CreatableTopicConfigs;
 import io.moldau.protocol.message.CreateTopicsResponse.CreatableTopicResult;
+import io.moldau.protocol.message.MetadataLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -77,6 +78,12 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         for (CreatableTopic topic : message.topics()) {
             String name = topic.name();
             results.put(name, failed(name, ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER.message()));
+            if (name.equals(MetadataLog.TOPIC)) {
+                results.put(
+                        name,
+                        failed(name, ErrorCode.INVALID_REQUEST, "this name is reserved for the cluster's metadata"));
+                continue;
+            }
             if (duplicates.contains(name)) {
                 results.put(name, failed(name, ErrorCode.INVALID_REQUEST, "the request names this topic twice"));
                 continue;

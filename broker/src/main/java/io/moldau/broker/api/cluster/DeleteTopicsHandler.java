@@ -22,16 +22,26 @@ import io.moldau.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the controller to delete topics, and answers when they are gone or the request times out: after a successful
- * response a client can create a topic of the same name.
+ * Asks the controller to delete topics. As in Kafka, a deletion has succeeded once the topic is gone from this broker's
+ * metadata. The response also waits a short time for the live replicas, so that a client can create a topic of the
+ * same name at once, unless a replica is offline or slow.
  */
 public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest> {
+
+    /** The longest wait for the replicas; at most half of the request's timeout, so that the client still listens. */
+    private static final int REPLICAS_WAIT_MS = 3_000;
+
+    /** From this version on, clients know TOPIC_DELETION_DISABLED (KIP-322). */
+    private static final int KNOWS_DISABLED_SINCE = 3;
 
     private final Controller controller;
     private final Loop controllerLoop;
@@ -68,7 +78,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                 : message.topicNames().stream()
                         .map(name -> DeleteTopicState.builder().name(name).build())
                         .toList();
-        List<Target> targets = targets(access, requested);
+        List<Target> targets = targets(access, requested, version);
         List<Target> wanted = targets.stream()
                 .filter(target -> target.error == ErrorCode.NONE)
                 .toList();
@@ -94,7 +104,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                 });
     }
 
-    private List<Target> targets(Access access, List<DeleteTopicState> requested) {
+    private List<Target> targets(Access access, List<DeleteTopicState> requested, int version) {
         MetadataImage image = metadata.image();
         List<Target> targets = new ArrayList<>(requested.size());
         for (DeleteTopicState topic : requested) {
@@ -110,7 +120,9 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             } else if (duplicates.contains(target.name())) {
                 target.fail(ErrorCode.INVALID_REQUEST, "the request names this topic twice");
             } else if (target.error == ErrorCode.NONE && !config.deletable()) {
-                target.fail(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false forbids this");
+                target.fail(
+                        version < KNOWS_DISABLED_SINCE ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED,
+                        "delete.topic.enable=false forbids this");
             } else if (target.error == ErrorCode.NONE && InternalTopics.contains(target.name())) {
                 target.fail(
                         ErrorCode.INVALID_TOPIC_EXCEPTION,
@@ -179,43 +191,71 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         }
     }
 
-    /** Waits until all topics that are being deleted are gone. Owned by the controller's loop. */
+    /** Waits for the topics that the controller has marked. Owned by the controller's loop. */
     private final class Completion {
+
         private final List<Target> targets;
         private final Consumer<DeleteTopicsResponse> respond;
-        private final List<Target> waiting;
+        private final List<Target> marked;
+
+        /** The ids that the marked topics still have in the metadata; a successor of the same name has another. */
+        private final Map<String, Uuid> shown = new HashMap<>();
+
         private Loop.Timer timer = () -> {};
+        private int unfinished;
         private boolean responded;
 
         Completion(List<Target> targets, Consumer<DeleteTopicsResponse> respond) {
             this.targets = targets;
             this.respond = respond;
-            this.waiting = new ArrayList<>(targets.stream()
+            this.marked = targets.stream()
                     .filter(target -> target.error == ErrorCode.NONE)
-                    .toList());
+                    .toList();
+            for (Target target : marked) {
+                TopicMetadata topic = metadata.image().topic(target.name());
+                if (topic != null) {
+                    shown.put(target.name(), topic.id());
+                }
+            }
         }
 
         void await(int timeoutMs) {
-            timer = controllerLoop.schedule(Math.max(0, timeoutMs), this::onTimeout);
-            List.copyOf(waiting).forEach(target -> controller.awaitDeletion(target.name(), () -> onGone(target)));
-            respondIfDone();
+            if (timeoutMs <= 0 || marked.isEmpty()) {
+                finish(target -> true);
+                return;
+            }
+            metadata.await(image -> marked.stream().noneMatch(target -> isShown(image, target)), timeoutMs, gone -> {
+                if (gone) {
+                    awaitReplicas(Math.min(REPLICAS_WAIT_MS, timeoutMs / 2));
+                } else {
+                    finish(target -> isShown(metadata.image(), target));
+                }
+            });
         }
 
-        private void onGone(Target target) {
-            waiting.remove(target);
-            respondIfDone();
+        private boolean isShown(MetadataImage image, Target target) {
+            TopicMetadata topic = image.topic(target.name());
+            return topic != null && topic.id().equals(shown.get(target.name()));
         }
 
-        private void onTimeout() {
-            waiting.forEach(target -> target.fail(ErrorCode.REQUEST_TIMED_OUT, "the topic is still being deleted"));
-            waiting.clear();
-            respondIfDone();
+        private void awaitReplicas(int waitMs) {
+            timer = controllerLoop.schedule(waitMs, () -> finish(target -> false));
+            unfinished = marked.size();
+            marked.forEach(target -> controller.awaitDeletion(target.name(), () -> {
+                if (--unfinished == 0) {
+                    finish(any -> false);
+                }
+            }));
         }
 
-        private void respondIfDone() {
-            if (waiting.isEmpty() && !responded) {
+        private void finish(Predicate<Target> hasTimedOut) {
+            if (!responded) {
                 responded = true;
                 timer.cancel();
+                marked.stream()
+                        .filter(hasTimedOut)
+                        .forEach(
+                                target -> target.fail(ErrorCode.REQUEST_TIMED_OUT, "the topic is still being deleted"));
                 respond.accept(response(targets));
             }
         }

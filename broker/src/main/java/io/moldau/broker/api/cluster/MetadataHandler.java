@@ -14,6 +14,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.MetadataLog;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
@@ -167,7 +168,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         } else if (TopicNames.problemOf(name).isPresent()) {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
         }
-        boolean created = mayCreate && autoCreation.request(name, quotas);
+        boolean created = mayCreate && !name.equals(MetadataLog.TOPIC) && autoCreation.request(name, quotas);
         return failed(created ? ErrorCode.LEADER_NOT_AVAILABLE : image.unknownTopicError(), name, Uuid.ZERO);
     }
 

@@ -315,12 +315,58 @@ class TopicHandlersTest {
     }
 
     @Test
-    void aDeletionContinuesAfterTheRequestTimesOut() {
+    void aDeletionSucceedsAndContinuesWhileAReplicaDoesNotAnswer() {
         create(broker, false, topic("t").build());
         broker.deletes = false;
         assertThat(error(delete(1, 500, named("t")).responses().get(0).errorCode()))
-                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(broker.metadata.image().topic("t")).isNull();
         assertThat(broker.tree.paths()).contains("/admin/delete_topics/t");
+    }
+
+    @Test
+    void aDeletionTimesOutWithoutATimeoutOrWhileTheMetadataHasTheTopic() {
+        create(broker, false, topic("t").build(), topic("u").build());
+        assertThat(error(delete(1, 0, named("t")).responses().get(0).errorCode()))
+                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        broker.holdBack = true;
+        assertThat(error(delete(1, 500, named("u")).responses().get(0).errorCode()))
+                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        broker.release();
+        assertThat(broker.metadata.image().topics()).isEmpty();
+    }
+
+    @Test
+    void oldClientsLearnOfDisabledDeletionInAnErrorThatTheyKnow() {
+        OneBroker keeping = new OneBroker(Map.of("delete.topic.enable", "false"));
+        var handler = new DeleteTopicsHandler(
+                keeping.controller, keeping.loop, keeping.metadata, keeping.config.topicCreation());
+        var request = DeleteTopicsRequest.builder().topicNames(List.of("t")).build();
+        List<ErrorCode> errors = new ArrayList<>();
+        for (int version = 2; version <= 3; version++) {
+            handler.answer(
+                    Access.UNRESTRICTED,
+                    RequestQuotas.NONE,
+                    request,
+                    version,
+                    response -> errors.add(error(response.responses().get(0).errorCode())));
+        }
+        assertThat(errors).containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.TOPIC_DELETION_DISABLED);
+    }
+
+    @Test
+    void noClientCreatesTheTopicOfTheClustersMetadata() {
+        OneBroker eager = new OneBroker(Map.of("auto.create.topics.enable", "true"));
+        assertThat(error(create(eager, false, topic("__cluster_metadata").build())
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(error(metadata(eager, 4, asking("__cluster_metadata"))
+                        .topics()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(eager.metadata.image().topics()).isEmpty();
     }
 
     @Test
