@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param networkLoops the loops on which {@code transport} puts accepted connections
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
  * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
+ * @param conversionThreads convert records for consumers of formats 0 and 1
  * @param quorumThread writes the log of the quorum, and nothing else
  * @param engines starts the Raft engine of a member of the quorum
  * @param givenStore reports on {@code controllerLoop}; null without ZooKeeper: the broker builds the quorum's store
@@ -52,6 +53,7 @@ public record BrokerPorts(
         List<? extends Loop> partitionLoops,
         Background background,
         Background jobThreads,
+        Background conversionThreads,
         Background quorumThread,
         Function<Consensus.Setup, Consensus> engines,
         Transport transport,
@@ -83,6 +85,7 @@ public record BrokerPorts(
                 partitionLoops,
                 background,
                 jobThreads,
+                conversionThreads,
                 quorumThread,
                 engines,
                 transport,

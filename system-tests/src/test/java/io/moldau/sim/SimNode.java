@@ -258,6 +258,7 @@ public final class SimNode {
                 started.background(),
                 started.background(),
                 started.background(),
+                started.background(),
                 world.quorum()::newEngine,
                 world.network().transport(host(), started, loops),
                 SystemSecurity.INSTANCE, // simulated listeners are plain text, and never use it

@@ -170,6 +170,7 @@ final class LocalBroker implements RunningBroker {
                 loops.partitions(),
                 loops.background(),
                 loops.jobThreads(),
+                loops.conversionThreads(),
                 loops.quorumThread(),
                 setup -> new MicroRaftConsensus(setup), // a method reference would load the engine in every broker
                 new NettyTransport(loops.networkGroup(), loops.resolver()),

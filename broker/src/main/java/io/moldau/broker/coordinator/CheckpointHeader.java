@@ -25,7 +25,7 @@ record CheckpointHeader(long endOffset, int leaderEpoch, long takenAtMs, int rec
         }
         EpochEnd epochEnd = log.endOfEpoch(leaderEpoch);
         boolean sameHistory = leaderEpoch < 0
-                ? log.epochs().latestEpoch() < 0
+                ? log.epochs().latestEpoch() < 0 && !log.formats().storesLegacy()
                 : epochEnd.epoch() == leaderEpoch && epochEnd.endOffset() >= endOffset;
         return sameHistory
                 && (endOffset == log.endOffset()

@@ -40,6 +40,7 @@ final class EpochLog {
     private boolean forceNext;
 
     private boolean writing;
+    private boolean kept = true;
 
     /** Callbacks that receive whether the file was forced. At most one flush waits here. */
     private List<Consumer<Boolean>> syncCallbacks = new ArrayList<>();
@@ -59,14 +60,23 @@ final class EpochLog {
         return epochs;
     }
 
+    /**
+     * Sets whether the log has epochs. It has none while leaders write formats 0 and 1: no record would carry them to
+     * the followers.
+     */
+    void keep(boolean isKept) {
+        kept = isKept;
+        truncated(!kept && epochs.clear());
+    }
+
     /** Notes that the next record belongs to this epoch. */
     void begin(int epoch, long endOffset) {
-        latestEpochIsEmpty |= epochs.assign(epoch, endOffset);
+        latestEpochIsEmpty |= kept && epochs.assign(epoch, endOffset);
     }
 
     /** Called after the append of a batch. */
     void appended(int epoch, long baseOffset) {
-        if (epoch > epochs.latestEpoch()) {
+        if (epoch > epochs.latestEpoch() && kept) {
             latestEpochIsEmpty |= epochs.assign(epoch, baseOffset);
         }
         if (latestEpochIsEmpty) {

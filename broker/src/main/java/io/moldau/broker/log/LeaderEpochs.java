@@ -42,6 +42,15 @@ public final class LeaderEpochs {
         return true;
     }
 
+    /** Notes a batch that is read again. A message of format 0 or 1 has no epoch, and ends those before it. */
+    void replay(RecordBatch batch) {
+        if (batch.isLegacy()) {
+            entries.removeIf(entry -> entry.startOffset() <= batch.lastOffset());
+        } else {
+            assign(batch.partitionLeaderEpoch(), batch.baseOffset());
+        }
+    }
+
     /** The newest epoch, or {@link #NO_EPOCH}. */
     public int latestEpoch() {
         return entries.isEmpty() ? NO_EPOCH : entries.get(entries.size() - 1).epoch();

@@ -9,6 +9,7 @@ import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentRange;
+import io.moldau.config.RecordFormats;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -39,6 +40,7 @@ public final class Log {
     private final LogAppender appender;
     private final LogReader reader;
     private TopicConfig config;
+    private RecordFormats formats;
     private @Nullable Uuid topicId;
     private boolean held;
 
@@ -52,6 +54,8 @@ public final class Log {
         this.durability = state.durability();
         this.appender = new LogAppender(context, state, cursor);
         this.reader = new LogReader(context, state, cursor);
+        this.formats = RecordFormats.of(config);
+        state.epochs().keep(!formats.storesLegacy());
         appender.chooseJitter(config.segments());
         compaction().configure(config.compaction());
     }
@@ -145,9 +149,16 @@ public final class Log {
         return config;
     }
 
+    /** What the configuration says about record formats. */
+    public RecordFormats formats() {
+        return formats;
+    }
+
     public void configure(TopicConfig changed) {
         context.loop().assertOnLoop();
         config = changed;
+        formats = RecordFormats.of(changed);
+        state.epochs().keep(!formats.storesLegacy());
         appender.chooseJitter(changed.segments());
         compaction().configure(changed.compaction());
     }
@@ -212,7 +223,9 @@ public final class Log {
      * @throws ApiException the error for the producer; the log is unchanged then
      */
     public AppendResult appendAsLeader(RecordBatch batch, int leaderEpoch, long nowMs) {
-        return appender.asLeader(batch, leaderEpoch, config, nowMs);
+        return formats.storesLegacy()
+                ? appender.asMessages(batch, formats.stored(), config, nowMs)
+                : appender.asLeader(batch, leaderEpoch, config, nowMs);
     }
 
     /**
@@ -222,7 +235,9 @@ public final class Log {
      * @throws ApiException the error for the coordinator; the log is unchanged then
      */
     public AppendResult appendAsCoordinator(RecordBatch batch, int leaderEpoch, long nowMs) {
-        return appender.asCoordinator(batch, leaderEpoch, config, nowMs);
+        return formats.storesLegacy() && !batch.isControl()
+                ? appender.asMessages(batch, formats.stored(), config, nowMs)
+                : appender.asCoordinator(batch, leaderEpoch, config, nowMs);
     }
 
     /**
@@ -257,6 +272,14 @@ public final class Log {
      */
     public LogSlice readRecords(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
         return reader.readRecords(offset, maxBytes, upperOffset, wholeFirstBatch);
+    }
+
+    /**
+     * Like {@link #read}, for a consumer of format 0 or 1, which advances by records only: the slice begins with a batch
+     * that has a record for it, and is empty if there is none.
+     */
+    public LogSlice readMessages(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
+        return reader.readMessages(offset, maxBytes, upperOffset, wholeFirstBatch);
     }
 
     /**

@@ -7,7 +7,10 @@ import io.moldau.broker.log.segment.Segment;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.record.BatchDefect;
+import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.record.ControlRecord;
+import io.moldau.protocol.record.InvalidBatchException;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.record.TimestampType;
@@ -19,6 +22,9 @@ import java.nio.ByteBuffer;
  * offsets, epoch, and the time if the topic uses LogAppendTime. Owned by the log.
  */
 final class LogAppender {
+    /** Limit on the records of a batch that is converted, which occupies the loop. */
+    private static final int MAX_CONVERTED_BYTES = 64 << 20;
+
     private final LogContext context;
     private final LogState state;
     private final BatchCursor cursor;
@@ -57,7 +63,48 @@ final class LogAppender {
         return stampAndAppend(batch, leaderEpoch, config, nowMs);
     }
 
-    private AppendResult stampAndAppend(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
+    /** Appends a batch as messages of format 0 or 1. Refuses what those cannot hold, rather than drop it. */
+    AppendResult asMessages(RecordBatch batch, byte format, TopicConfig config, long nowMs) {
+        context.requireWritable();
+        if (batch.hasProducerId()) {
+            throw needsFormat2("idempotence and transactions");
+        }
+        boolean logAppendTime = stamp(batch, RecordBatch.NO_PARTITION_LEADER_EPOCH, config, nowMs);
+        ByteBuffer messages = convert(batch, format);
+        for (var each = new RecordBatches(messages); each.next(); ) {
+            requireFits(each.batch().sizeInBytes(), config);
+        }
+        appendAll(messages, config, nowMs);
+        return new AppendResult(
+                batch.baseOffset(), batch.lastOffset(), logAppendTime ? nowMs : RecordBatch.NO_TIMESTAMP, false);
+    }
+
+    private ByteBuffer convert(RecordBatch batch, byte format) {
+        try (var records = new BatchFilter(MAX_CONVERTED_BYTES)) {
+            long next = batch.baseOffset();
+            for (records.open(batch); records.next(); records.keep()) {
+                if (records.offset() != next++) {
+                    throw new InvalidBatchException(
+                            BatchDefect.BAD_RECORD, "the records' offsets do not follow each other");
+                } else if (records.hasHeaders()) {
+                    throw needsFormat2("headers");
+                }
+            }
+            return records.writeMessages(format);
+        } catch (InvalidBatchException e) {
+            throw new ApiException(e.defect().errorCode(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ApiException needsFormat2(String feature) {
+        return new ApiException(
+                ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+                feature + " need a message.format.version of 0.11 or later in topic "
+                        + context.partition().topic());
+    }
+
+    /** Returns whether the batch has got the broker's time. */
+    private boolean stamp(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
         boolean logAppendTime = config.timestamps().logAppendTime();
         if (logAppendTime) {
             batch.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, nowMs);
@@ -66,6 +113,11 @@ final class LogAppender {
         }
         batch.setBaseOffset(state.end());
         batch.setPartitionLeaderEpoch(leaderEpoch);
+        return logAppendTime;
+    }
+
+    private AppendResult stampAndAppend(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
+        boolean logAppendTime = stamp(batch, leaderEpoch, config, nowMs);
         state.append(
                 batch.buffer().slice(batch.position(), batch.sizeInBytes()),
                 rollsBefore(batch, config.segments(), nowMs),
@@ -83,9 +135,10 @@ final class LogAppender {
      */
     int asFollower(ByteBuffer batches, TopicConfig config, long nowMs) {
         context.requireWritable();
-        if (state.durability().isTruncationPending()) {
-            return 0;
-        }
+        return state.durability().isTruncationPending() ? 0 : appendAll(batches, config, nowMs);
+    }
+
+    private int appendAll(ByteBuffer batches, TopicConfig config, long nowMs) {
         TopicConfig.Segments limits = config.segments();
         var walk = new RecordBatches(batches);
         RecordBatch batch = walk.batch();

@@ -20,6 +20,7 @@ import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.log.segment.SegmentList;
+import io.moldau.config.RecordFormats;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
@@ -100,9 +101,6 @@ public final class LogLoader {
                         && segments.sizeInBytes() > 0
                         && (clean || recoveryPoint > segments.first().baseOffset()));
         if (segments.size() > 0) {
-            // The record format is never downgraded, so old records are at the beginning.
-            segments.first().start(recovery.cursor(), 0, segments.first().sizeInBytes());
-            recovery.cursor().refuseOldFormat();
             if (lastRun == LastShutdown.CRASHED) {
                 // The crash may have undone a truncation, so the later epochs may not match the batches.
                 epochs.truncateFromEnd(recoveryPoint);
@@ -113,13 +111,17 @@ public final class LogLoader {
         if (segments.active().endOffset() < knownEnd(context, lastRun)) {
             markLostWrites(context);
         }
-        if (epochsLost || contradicts(segments, storedEpochs, recoveryPoint)) {
-            LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
-            epochs.clear();
-        }
-        restoreOldestEpochs(recovery.cursor(), context, segments, epochs, startOffset);
-
         long endOffset = segments.active().endOffset();
+        if (RecordFormats.of(config).storesLegacy()) {
+            epochs.clear();
+        } else {
+            if ((epochsLost && !isLegacyBefore(segments, endOffset))
+                    || contradicts(segments, storedEpochs, recoveryPoint)) {
+                LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
+                epochs.clear();
+            }
+            restoreOldestEpochs(recovery.cursor(), context, segments, epochs, startOffset);
+        }
         epochs.truncateFromEnd(endOffset);
         epochs.truncateFromStart(startOffset);
         quarantine.loaded(new OffsetRange(startOffset, endOffset));
@@ -152,6 +154,13 @@ public final class LogLoader {
         } catch (CorruptSegmentException e) {
             return false;
         }
+    }
+
+    /** Whether the record before an offset has format 0 or 1, so that the log has no epochs up to there. */
+    private boolean isLegacyBefore(SegmentList segments, long offset) throws IOException {
+        return offset > segments.first().baseOffset()
+                && hasRecordsFrom(segments, offset - 1)
+                && recovery.cursor().batch().isLegacy();
     }
 
     /**
@@ -284,7 +293,7 @@ public final class LogLoader {
                         next == null ? Long.MAX_VALUE : next.baseOffset(),
                         next != null || mayHaveGaps,
                         config.segments().indexIntervalBytes(),
-                        batch -> epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset()));
+                        epochs::replay);
                 recovered++;
                 // Gaps show that the log is compacted here, even if the checkpoint is missing or the leader compacted
                 // it.
@@ -446,13 +455,13 @@ public final class LogLoader {
      * Reads the epochs of the batches before the first known epoch. The file of epochs follows a raised log start
      * offset sooner than its checkpoint does, so a restart can bring back records that the file no longer covers.
      */
-    private static void restoreOldestEpochs(
+    private void restoreOldestEpochs(
             BatchCursor cursor, LogContext context, SegmentList segments, LeaderEpochs epochs, long startOffset)
             throws IOException {
         List<EpochStart> known = epochs.entries();
         long knownFrom =
                 known.isEmpty() ? segments.active().endOffset() : known.get(0).startOffset();
-        if (knownFrom <= startOffset) {
+        if (knownFrom <= startOffset || isLegacyBefore(segments, knownFrom)) {
             return;
         }
 
@@ -461,9 +470,7 @@ public final class LogLoader {
             for (Segment segment : segments.all().subList(0, segments.floor(knownFrom - 1) + 1)) {
                 segment.start(cursor, 0, segment.sizeInBytes());
                 while (cursor.next() && cursor.batch().baseOffset() < knownFrom) {
-                    epochs.assign(
-                            cursor.batch().partitionLeaderEpoch(),
-                            cursor.batch().baseOffset());
+                    epochs.replay(cursor.batch());
                 }
             }
         } catch (CorruptSegmentException e) {

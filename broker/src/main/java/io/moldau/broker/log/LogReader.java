@@ -11,8 +11,12 @@ import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.record.BatchFilter;
+import io.moldau.protocol.record.InvalidBatchException;
+import io.moldau.protocol.record.RecordBatch;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,6 +103,65 @@ final class LogReader {
             } finally {
                 cursor.stop();
             }
+        }
+    }
+
+    /** See {@link Log#readMessages}. */
+    LogSlice readMessages(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
+        long from = offset;
+        while (true) {
+            LogSlice slice = read(from, maxBytes, upperOffset, wholeFirstBatch);
+            long next = slice.isEmpty() ? from : firstWithRecord(slice, from, Math.min(upperOffset, state.end()));
+            if (next == from) {
+                return slice;
+            }
+            slice.close();
+            from = next;
+        }
+    }
+
+    /** The offset after the batches at a slice's beginning that have no record from an offset on, but markers. */
+    private long firstWithRecord(LogSlice slice, long offset, long endOffset) {
+        long next = offset;
+        try {
+            for (slice.start(cursor); cursor.next(); next = cursor.batch().nextOffset()) {
+                long end = cursor.batch().nextOffset();
+                if (end <= next || end > endOffset || hasRecordFrom(slice, next)) {
+                    break;
+                }
+            }
+            return next;
+        } catch (CorruptSegmentException | InvalidBatchException | ApiException e) {
+            // The reader of the records reports it.
+            return next;
+        } catch (IOException e) {
+            slice.close();
+            throw failure(e, OffsetRange.of(next));
+        } finally {
+            cursor.stop();
+        }
+    }
+
+    /** Reads the cursor's batch only if the answer may be no: a damaged header must not hide records. */
+    private boolean hasRecordFrom(LogSlice slice, long offset) throws IOException {
+        RecordBatch header = cursor.batch();
+        if (header.isLegacy()
+                || (!header.isControl() && header.recordCount() > Math.max(0, offset - header.baseOffset()))) {
+            return true;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(cursor.sizeInBytes());
+        slice.read((int) (cursor.position() - slice.position()), bytes);
+        RecordBatch batch = new RecordBatch().wrap(bytes.clear(), 0);
+        if (!batch.isCrcValid() || batch.isControl()) {
+            return !batch.isCrcValid();
+        }
+        try (var records = new BatchFilter(TimestampSearch.MAX_BYTES)) {
+            for (records.open(batch); records.next(); ) {
+                if (records.offset() >= offset) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

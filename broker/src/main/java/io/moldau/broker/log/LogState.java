@@ -125,7 +125,7 @@ final class LogState {
     void append(ByteBuffer batches, boolean roll, TopicConfig.Segments limits, long nowMs) {
         try {
             if (roll) {
-                roll(new RecordBatch().wrap(batches, batches.position()).baseOffset(), limits, nowMs);
+                roll(new RecordBatch().wrapStored(batches, batches.position()).baseOffset(), limits, nowMs);
             }
             Segment active = segments.active();
             var written = new RecordBatches(batches);
@@ -136,7 +136,11 @@ final class LogState {
                 end = batch.nextOffset();
                 active.added(batch, nowMs, limits.indexIntervalBytes());
                 producers.appended(batch, active);
-                epochs.appended(batch.partitionLeaderEpoch(), Math.max(batch.baseOffset(), start));
+                if (batch.isLegacy()) {
+                    epochs.truncated(epochs.epochs().clear());
+                } else {
+                    epochs.appended(batch.partitionLeaderEpoch(), Math.max(batch.baseOffset(), start));
+                }
             }
             durability.appended();
         } catch (IOException e) {

@@ -161,7 +161,7 @@ final class ProducerLog {
             transactions.startOver();
         }
         boolean more = from < endOffset && segment.seek(cursor, from);
-        while (more && cursor.batch().baseOffset() < endOffset) {
+        while (more && (cursor.batch().isLegacy() || cursor.batch().baseOffset() < endOffset)) {
             RecordBatch batch = cursor.batch().isControl() ? cursor.wholeBatch() : cursor.batch();
             if (!indexed) {
                 appended(batch, segment);

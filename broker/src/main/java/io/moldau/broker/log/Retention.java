@@ -120,10 +120,9 @@ final class Retention {
     }
 
     /**
-     * The time from which a segment's age counts: its largest timestamp, but no later than its last append. Records
-     * with a timestamp in the future would keep it forever otherwise (KAFKA-6482).
+     * The time from which a segment's age counts: its largest timestamp, even one in the future, as in Kafka.
      */
     private static long ageStartMs(long maxTimestampMs, long lastAppendMs) {
-        return maxTimestampMs < 0 ? lastAppendMs : Math.min(maxTimestampMs, lastAppendMs);
+        return maxTimestampMs < 0 ? lastAppendMs : maxTimestampMs;
     }
 }

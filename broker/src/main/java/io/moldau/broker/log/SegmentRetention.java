@@ -5,7 +5,7 @@ package io.moldau.broker.log;
  *
  * @param endOffset exclusive
  * @param maxTimestampMs the largest timestamp of its records, or -1 without records
- * @param ageStartMs the time from which its age counts; earlier than {@code maxTimestampMs} if that lies in the future
+ * @param ageStartMs the time from which its age counts; that of the last append if no record has a timestamp
  * @param dueMs when its age, and that of all older segments, permits the deletion; -1 if age does not matter
  * @param bytesUntilDue how much the log has to grow until its size permits the deletion; -1 if size does not
  *     matter

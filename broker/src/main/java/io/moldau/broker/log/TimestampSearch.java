@@ -138,7 +138,7 @@ final class TimestampSearch {
         try (LogSlice slice = segment.slice(cursor, bytes.capacity(), segment.sizeInBytes(), true)) {
             slice.read(0, bytes);
         }
-        RecordBatch batch = new RecordBatch().wrap(bytes.flip(), 0);
+        RecordBatch batch = new RecordBatch().wrapStored(bytes.flip(), 0);
         if (!batch.isCrcValid()) {
             throw new CorruptSegmentException(segment.logPath(), cursor.position(), "the checksum does not match");
         }

@@ -141,6 +141,10 @@ public final class Appends {
      */
     public void endTransaction(TransactionMarker end, int timeoutMs, Consumer<AppendReply> reply) {
         AppendReply appended = tryAppend(ALL, wallMs -> {
+            if (log.formats().storesLegacy() && !log.producers().knows(end.producerId())) {
+                // Formats 0 and 1 have no markers, and the log has refused the transaction's records.
+                return AppendReply.failed(ErrorCode.NONE, null);
+            }
             // Without an open transaction the marker is written again: its first copy may not have been replicated in
             // time.
             if (end.hasNextEpoch() && log.producers().isInTransaction(end.producerId(), end.producerEpoch())) {

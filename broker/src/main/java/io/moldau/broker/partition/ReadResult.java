@@ -129,6 +129,11 @@ public record ReadResult(
                         throttle);
     }
 
+    /** The offsets of this result, without its slice, which the caller still has to close. */
+    public ReadResult withoutRecords() {
+        return empty(error, highWatermark, logStartOffset, diverging, preferredReplica, false, throttle);
+    }
+
     /** This result with another throttle. */
     ReadResult withThrottle(Throttle limit) {
         return limit == throttle

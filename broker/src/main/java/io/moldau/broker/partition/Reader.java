@@ -1,5 +1,7 @@
 package io.moldau.broker.partition;
 
+import io.moldau.protocol.record.RecordBatch;
+
 /** The kind of client that reads a partition. */
 public sealed interface Reader {
 
@@ -15,8 +17,16 @@ public sealed interface Reader {
      * @param rack its rack, or empty if unknown
      * @param mayReadFollowers whether it can fetch from followers (KIP-392)
      * @param readCommitted whether it sees only records below the last stable offset (KIP-98)
+     * @param format the newest record format that it knows
+     * @param knowsZstd whether it may read a topic whose {@code compression.type} is zstd (KIP-110)
      */
-    record Consumer(String rack, boolean mayReadFollowers, boolean readCommitted) implements Reader {}
+    record Consumer(String rack, boolean mayReadFollowers, boolean readCommitted, byte format, boolean knowsZstd)
+            implements Reader {
+        /** A consumer that knows every format and codec. */
+        public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted) {
+            this(rack, mayReadFollowers, readCommitted, RecordBatch.MAGIC_V2, true);
+        }
+    }
 
     /**
      * A follower. It sees all records of the log, and the offset that it requests tells the leader its progress.

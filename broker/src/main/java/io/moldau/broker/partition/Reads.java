@@ -9,6 +9,7 @@ import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Role.Follower;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -69,6 +70,11 @@ public final class Reads {
             if (closer != NO_BROKER) {
                 return ReadResult.redirect(log.highWatermark(), log.logStartOffset(), closer);
             }
+        }
+        if (!consumer.knowsZstd() && log.config().compressionType().equals("zstd")) {
+            return ReadResult.failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+        } else if (consumer.format() < log.formats().stored() && !log.formats().convertsDown()) {
+            return ReadResult.failed(ErrorCode.UNSUPPORTED_VERSION);
         }
         ReadResult mismatch = checkPosition(log, request);
         if (mismatch != null) {
@@ -133,6 +139,9 @@ public final class Reads {
     private static LogSlice slice(Log log, ReadRequest request, long end) {
         if (!(request.reader() instanceof Reader.Consumer consumer)) {
             return log.read(request.offset(), request.maxBytes(), end, request.minOneBatch());
+        }
+        if (consumer.format() < RecordBatch.MAGIC_V2) {
+            return log.readMessages(request.offset(), request.maxBytes(), end, request.minOneBatch());
         }
         LogSlice slice = log.readRecords(request.offset(), request.maxBytes(), end, request.minOneBatch());
         // kafka-go's versions of Fetch end before those that read from followers. Later clients keep full responses.

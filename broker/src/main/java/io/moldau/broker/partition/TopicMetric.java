@@ -17,9 +17,9 @@ public enum TopicMetric {
     FETCH_REQUESTS("TotalFetchRequestsPerSec"),
     FAILED_PRODUCE_REQUESTS("FailedProduceRequestsPerSec"),
     FAILED_FETCH_REQUESTS("FailedFetchRequestsPerSec"),
-    /** Always 0: batches are stored as they were sent. */
+    /** Records that were stored in another format than they were sent in. */
     PRODUCE_CONVERSIONS("ProduceMessageConversionsPerSec"),
-    /** Always 0: batches are sent as they were stored. */
+    /** Records that were converted for consumers of formats 0 and 1. */
     FETCH_CONVERSIONS("FetchMessageConversionsPerSec"),
     MISSING_KEYS("NoKeyCompactedTopicRecordsPerSec"),
     INVALID_MAGIC("InvalidMagicNumberRecordsPerSec"),

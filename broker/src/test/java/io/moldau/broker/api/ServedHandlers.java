@@ -11,6 +11,7 @@ import io.moldau.config.HostPort;
 import io.moldau.config.QuotaEntity;
 import io.moldau.config.QuotaType;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.security.Identity;
@@ -21,9 +22,15 @@ import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcChannel;
 import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.protocol.wire.WireReader;
+import io.moldau.protocol.wire.WireWriter;
 import io.moldau.sim.network.SimTransport;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.Timeline;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +84,16 @@ public final class ServedHandlers {
 
     /** @param acls null without an authorizer */
     public ServedHandlers(Timeline scheduler, Identity identity, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) {
+        this(scheduler, scheduler.loop("network"), identity, acls, handlers);
+    }
+
+    /** @param network the loop of the server's connections */
+    public ServedHandlers(
+            Timeline scheduler, Loop network, Identity identity, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) {
         boolean isAnonymous = identity.equals(Identity.ANONYMOUS);
         this.scheduler = scheduler;
         this.client = scheduler.loop("client");
         SimTransport transport = new SimTransport(scheduler);
-        Loop network = scheduler.loop("network");
         transport.acceptOn(network);
         server = new SocketServer(
                 BrokerConfig.of(isAnonymous ? Map.of("listeners", "PLAINTEXT://localhost:0") : FakeSasl.SETTINGS)
@@ -170,7 +182,9 @@ public final class ServedHandlers {
         client.call(() -> channel.send(Call.of(request, responseType, TIMEOUT_MS, new RpcCallback<R>() {
                     @Override
                     public void onResponse(R response, int answeredVersion) {
-                        answer.response = response;
+                        answer.response = response instanceof FetchResponse fetched
+                                ? responseType.cast(copy(fetched, answeredVersion))
+                                : response;
                     }
 
                     @Override
@@ -181,5 +195,18 @@ public final class ServedHandlers {
                 .withVersions(version, version)));
         scheduler.runReady();
         return answer;
+    }
+
+    /** The records of a response are slices of a frame that is released after the callback. */
+    private static FetchResponse copy(FetchResponse response, int version) {
+        var out = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 0);
+        response.write(out, version);
+        ByteBuf[] parts = out.parts().toArray(ByteBuf[]::new);
+        ByteBuf bytes = Unpooled.wrappedBuffer(parts);
+        try {
+            return FetchResponse.read(new WireReader(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes))), version);
+        } finally {
+            bytes.release();
+        }
     }
 }

@@ -55,7 +55,8 @@ class ThrottlingTest {
                     List.of(broker.controllerLoop), 10, 1 << 26, scheduler.clock(), new SplittableRandom(1)),
             () -> MetadataImage.EMPTY,
             broker.leaderQuota,
-            BrokerConfig.of(Map.of()).network());
+            BrokerConfig.of(Map.of()).network(),
+            scheduler.background());
     private ServedHandlers served = new ServedHandlers(scheduler, new HeldProduce(), fetches);
 
     /** Leaves each request to the test. */

@@ -78,7 +78,7 @@ public final class KeyedBatches {
                 if (!walk.batch().isCrcValid()) {
                     throw new AssertionError("a damaged batch was returned: " + walk.batch());
                 }
-                batches.add(new RecordBatch().wrap(bytes, walk.batch().position()));
+                batches.add(new RecordBatch().wrapStored(bytes, walk.batch().position()));
                 next = walk.batch().nextOffset();
             }
             if (next == from) {

@@ -1,116 +1,260 @@
 package io.moldau.broker.log;
 
-import static io.moldau.broker.log.LogContract.assertError;
 import static io.moldau.broker.log.LogFixture.PARTITION;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.log.store.Disposal;
-import io.moldau.broker.log.store.ReplicaStatus;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.record.CompressionType;
 import io.moldau.sim.disk.SimDisk;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Logs with records from before Kafka 0.11, which have format 0 or 1. */
 class OldFormatTest {
-    private static final String FIRST = PARTITION + "/00000000000000000000.log";
-    private static final String SECOND = PARTITION + "/00000000000000000020.log";
+    private static final long CLEANING_MS = 16_000;
 
     private final SimDisk disk = new SimDisk("memory");
+    private LogFixture fixture = new LogFixture(disk).with("retention.ms", -1);
 
-    /** Twenty records of the smallest size. */
-    private static byte[] records(int format) {
-        var segment = new ByteArrayOutputStream();
-        for (int offset = 0; offset < 20; offset++) {
-            ByteBuffer record = ByteBuffer.allocate(100).put((byte) format).put((byte) 0);
-            if (format == 1) {
-                record.putLong(1_400_000_000_000L);
-            }
-            record.putInt(-1).putInt(1).put("v".getBytes(UTF_8)).flip();
-            var checksum = new CRC32();
-            checksum.update(record.duplicate());
-            segment.writeBytes(ByteBuffer.allocate(16 + record.remaining())
-                    .putLong(offset)
-                    .putInt(4 + record.remaining())
-                    .putInt((int) checksum.getValue())
-                    .put(record)
-                    .array());
-        }
-        return segment.toByteArray();
+    static Stream<Arguments> kinds() {
+        return Stream.of(0, 1)
+                .flatMap(
+                        format -> Stream.of("none", "gzip", "snappy", "lz4").map(codec -> Arguments.of(format, codec)));
     }
 
-    private void put(String path, byte[] content, boolean clean) throws IOException {
+    private static String path(long baseOffset) {
+        return SegmentFiles.path(PARTITION.toString(), baseOffset, SegmentFiles.LOG);
+    }
+
+    private void put(long baseOffset, byte[]... content) throws IOException {
         disk.createDirectory(PARTITION.toString());
-        disk.put(path, content);
-        if (clean) {
-            disk.put(".kafka_cleanshutdown", new byte[0]);
-        }
+        disk.put(path(baseOffset), Messages.join(content));
     }
 
-    private void assertNotServedAndUnchanged(byte[]... segments) throws IOException {
-        var fixture = new LogFixture(disk);
+    private Log open() {
         fixture.open();
-        assertThat(fixture.failures).isEmpty();
-        for (ReplicaStatus replica : ReplicaStatus.values()) {
-            assertError(ErrorCode.KAFKA_STORAGE_ERROR, () -> fixture.log(PARTITION, replica));
-        }
-        Log other = fixture.log(new TopicPartition("other", 0));
-        fixture.append(other, Batches.of(1, 1));
-        assertThat(other.recoveryPoint()).as("others are served").isLessThan(other.endOffset());
-        fixture.scheduler.advance(600_000);
+        Log log = fixture.log();
+        fixture.run(() -> log.setHighWatermark(log.endOffset()));
+        return log;
+    }
+
+    private Log restart() {
         fixture.close();
-        List<String> paths = List.of(FIRST, SECOND).subList(0, segments.length);
-        for (int i = 0; i < segments.length; i++) {
-            assertThat(disk.bytes(paths.get(i))).isEqualTo(segments[i]);
+        var next = new LogFixture(disk);
+        next.topicKeys.putAll(fixture.topicKeys);
+        next.brokerKeys.putAll(fixture.brokerKeys);
+        fixture = next;
+        return open();
+    }
+
+    private ByteBuffer read(Log log, long offset) {
+        return LogFixture.bytes(fixture.onLoop(() -> log.read(offset, 1 << 20, Long.MAX_VALUE, true)));
+    }
+
+    /** Sets of three records; some are larger than any window or index interval, even when compressed. */
+    private static byte[] sets(int format, String codec, int from, int to) {
+        var random = new SplittableRandom(from);
+        return Messages.join(IntStream.iterate(from, offset -> offset < to, offset -> offset + 3)
+                .mapToObj(offset -> {
+                    byte[] noise = new byte[offset % 15 == 0 ? 3_000 : 0];
+                    random.nextBytes(noise);
+                    return Messages.of(
+                            format, codec, offset, "a=" + HexFormat.of().formatHex(noise), "b", "=");
+                })
+                .toArray(byte[][]::new));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void areServedFromEachOffsetBesideNewerRecords(int format, String codec) throws IOException {
+        byte[] first = sets(format, codec, 0, 60);
+        byte[] second = sets(format, codec, 60, 90);
+        put(0, first);
+        put(60, second);
+        Log log = open();
+        fixture.append(log, KeyedBatches.of("new=1"), 7);
+
+        for (int run = 0; run < 2; run++, log = restart()) {
+            assertThat(log.endOffset()).isEqualTo(91);
+            for (int offset = 0; offset < 90; offset++) {
+                assertThat(Messages.read(read(log, offset)).get(0))
+                        .startsWith((codec.equals("none") ? offset : offset / 3 * 3) + ":");
+            }
+            assertThat(KeyedBatches.records(fixture, log))
+                    .isEqualTo(Messages.read(
+                            ByteBuffer.wrap(Messages.join(first, second, Messages.of(2, "none", 90, "new=1")))));
+            assertThat(log.epochs().epochFor(89)).isEqualTo(-1);
+            assertThat(log.epochs().epochFor(90)).isEqualTo(7);
+        }
+        assertThat(disk.bytes(path(0))).isEqualTo(first);
+        assertThat(fixture.failures).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void areSearchedByTimeWhereTheyHaveOne(int format, String codec) throws IOException {
+        put(0, sets(format, codec, 0, 60));
+        put(60, sets(2, codec, 60, 63));
+        Log log = open();
+
+        for (long offset = 0; offset < 63; offset++) {
+            long timestamp = Messages.EPOCH_MS + offset;
+            assertThat(fixture.onLoop(() -> log.offsetForTimestamp(timestamp)).offset())
+                    .isEqualTo(format == 0 ? Math.max(60, offset) : offset);
         }
     }
 
-    @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {0, 1})
-    void areNotServedAndKeepTheirFiles(int format) throws IOException {
-        byte[] old = records(format);
-        put(FIRST, old, true);
-        assertNotServedAndUnchanged(old);
-        disk.delete(".kafka_cleanshutdown");
-        assertNotServedAndUnchanged(old);
+    @Test
+    void aSegmentWithoutTimestampsKeepsItsIndexes() throws IOException {
+        put(0, sets(0, "none", 0, 600));
+        put(600, sets(0, "none", 600, 603));
+        fixture.with("index.interval.bytes", 100);
+        open();
+        String index = SegmentFiles.path(PARTITION.toString(), 0, SegmentFiles.OFFSET_INDEX);
+        Log log = restart();
+        byte[] before = disk.bytes(index);
+
+        assertThat(fixture.onLoop(() -> log.offsetForTimestamp(1))).isNull();
+
+        assertThat(disk.bytes(index)).isEqualTo(before).hasSizeGreaterThan(1_000);
     }
 
-    @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {0, 1})
-    void areNotServedIfNewerRecordsFollow(int format) throws IOException {
-        byte[] old = records(format);
-        var batch = Batches.of(3, 1);
-        batch.setBaseOffset(20);
-        byte[] since = Arrays.copyOf(batch.buffer().array(), batch.sizeInBytes());
-        put(FIRST, old, true);
-        put(SECOND, since, true);
-        assertNotServedAndUnchanged(old, since);
-        byte[] both = ByteBuffer.allocate(old.length + since.length)
-                .put(old)
-                .put(since)
-                .array();
-        disk.delete(SECOND);
-        put(FIRST, both, false);
-        assertNotServedAndUnchanged(both);
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void recoveryCutsATornOrDamagedEndAndNothingElse(int format, String codec) throws IOException {
+        byte[] whole = Messages.of(format, codec, 0, "a=1", "b=2");
+        byte[] last = Messages.of(format, codec, 2, "c=" + "x".repeat(40));
+        for (int at = 1; at < last.length; at++) {
+            byte[] damaged = last.clone();
+            damaged[at] ^= 0x41;
+            for (byte[] end : List.of(Arrays.copyOf(last, at), damaged)) {
+                var other = new SimDisk("other");
+                other.createDirectory(PARTITION.toString());
+                other.put(path(0), Messages.join(whole, end));
+                var restarted = new LogFixture(other);
+                restarted.open();
+
+                assertThat(restarted.log().endOffset()).as("byte %d", at).isEqualTo(2);
+                assertThat(other.bytes(path(0))).isEqualTo(whole);
+            }
+        }
     }
 
-    @ParameterizedTest(name = "format {0}")
-    @ValueSource(ints = {0, 1})
-    void areDeletedWithTheirTopic(int format) throws IOException {
-        put(FIRST, records(format), true);
-        var fixture = new LogFixture(disk);
-        fixture.open();
-        fixture.storeLoop.execute(() -> fixture.store().delete(PARTITION, Disposal.DELETE, error -> {}));
-        fixture.scheduler.advance(1_000);
-        assertThat(disk.paths()).noneMatch(path -> path.startsWith(PARTITION.topic()));
-        assertThat(fixture.log(PARTITION).endOffset()).isZero();
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void aFollowerCopiesThemUnchangedAndTruncatesAtWholeMessages(int format, String codec) {
+        byte[] leaders = Messages.join(sets(format, codec, 0, 30), sets(2, codec, 30, 33));
+        Log log = open();
+        fixture.run(() -> log.startEpoch(3));
+
+        fixture.onLoop(() -> log.appendAsFollower(ByteBuffer.wrap(leaders), fixture.nowMs()));
+
+        assertThat(disk.bytes(path(0))).isEqualTo(leaders);
+        assertThat(log.epochs().latestEpoch())
+                .as("the copied records are of no such epoch")
+                .isEqualTo(-1);
+        fixture.run(() -> log.truncateTo(7, fixture.nowMs()));
+        assertThat(log.endOffset()).isEqualTo(codec.equals("none") ? 7 : 6);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void compactionKeepsFormatOffsetsAndTimestamps(int format, String codec) throws IOException {
+        fixture.with("cleanup.policy", "compact").with("min.cleanable.dirty.ratio", 0.01);
+        put(0, Messages.of(format, codec, 0, "a=1", "b=1", "c=1", "d=1", "e=1"), Messages.of(format, codec, 5, "a=2"));
+        put(6, Messages.of(format, codec, 6, "a=3", "c", "e=2"));
+        put(9, Messages.of(2, "none", 9, "z=1"));
+        open();
+        Log log = restart();
+
+        fixture.scheduler.advance(CLEANING_MS);
+
+        ByteBuffer cleaned = read(log, 0);
+        assertThat(Messages.read(cleaned)).containsExactly("1:b=1", "3:d=1", "6:a=3", "7:c", "8:e=2");
+        assertThat(Messages.kinds(cleaned)).containsOnly(format + " " + codec);
+        assertThat(Messages.timestamps(cleaned).get(1)).isEqualTo(format == 0 ? -1 : Messages.EPOCH_MS + 3);
+        Log restarted = restart();
+        assertThat(KeyedBatches.records(fixture, restarted))
+                .containsExactly("1:b=1", "3:d=1", "6:a=3", "7:c", "8:e=2", "9:z=1");
+    }
+
+    private Log openInFormat(String release) {
+        fixture.brokerKeys.put("inter.broker.protocol.version", "2.8");
+        fixture.with("message.format.version", release);
+        return open();
+    }
+
+    @Test
+    void tombstonesExpireOnceAMuchYoungerSegmentIsClean() {
+        fixture.with("cleanup.policy", "compact")
+                .with("min.cleanable.dirty.ratio", 0.01)
+                .with("segment.bytes", 130)
+                .with("delete.retention.ms", 20_000);
+        Log log = openInFormat("0.10.2");
+        List<List<String>> seen = new ArrayList<>();
+        for (String[] records : new String[][] {
+            {"a=1", "a", "b=1"},
+            {"c=1", "d=1", "e=1"},
+            {"f=1", "g=1", "h=1"},
+            {"i=1", "j=1", "k=1"},
+            {"l=1", "m=1", "n=1"}
+        }) {
+            fixture.append(log, KeyedBatches.of(records));
+            fixture.run(() -> log.setHighWatermark(log.endOffset()));
+            fixture.scheduler.advance(CLEANING_MS);
+            seen.add(KeyedBatches.records(fixture, log).subList(0, 1));
+        }
+
+        assertThat(seen)
+                .containsExactly(List.of("0:a=1"), List.of("1:a"), List.of("1:a"), List.of("1:a"), List.of("2:b=1"));
+    }
+
+    @Test
+    void aLeaderWritesTheTopicsFormatWithoutEpochs() {
+        Log log = openInFormat("0.9.0");
+        fixture.run(() -> log.startEpoch(4));
+
+        fixture.append(log, KeyedBatches.of(CompressionType.GZIP, 5, "a=1", "b=2"), 4);
+        AppendResult second = fixture.append(log, KeyedBatches.of("c=3", "d"), 4);
+
+        assertThat(List.of(second.baseOffset(), second.lastOffset())).containsExactly(2L, 3L);
+        assertThat(Messages.kinds(read(log, 0))).containsExactly("0 gzip", "0 none", "0 none");
+        assertThat(Messages.read(read(log, 0))).containsExactly("0:a=1", "1:b=2", "2:c=3", "3:d");
+        fixture.run(() -> log.startEpoch(5));
+        assertThat(log.epochs().entries()).isEmpty();
+        assertThatThrownBy(() -> fixture.append(log, KeyedBatches.of(CompressionType.NONE, 5, 9, 0, "e=4"), 5))
+                .isInstanceOfSatisfying(
+                        ApiException.class,
+                        e -> assertThat(e.error()).isEqualTo(ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT));
+
+        fixture.run(() ->
+                log.configure(fixture.with("message.format.version", "2.8").topicConfig()));
+        fixture.append(log, KeyedBatches.of("e=4"), 5);
+        assertThat(Messages.kinds(read(log, 4))).containsExactly("2 none");
+        assertThat(restart().epochs().epochFor(4)).isEqualTo(5);
+    }
+
+    @Test
+    void fromProtocolVersion3OnTheTopicsFormatIsIgnored() {
+        fixture.with("message.format.version", "0.9.0");
+        Log log = open();
+
+        fixture.append(log, KeyedBatches.of("a=1"));
+
+        assertThat(Messages.kinds(read(log, 0))).containsExactly("2 none");
     }
 }

@@ -23,10 +23,10 @@ class RetentionTest {
     }
 
     @Test
-    void timestampsInTheFutureDoNotKeepASegment() {
+    void timestampsInTheFutureKeepASegmentAsInKafka() {
         Retention round = round(true, 1000, -1, 0, 100, 300);
         assertThat(round.decide(10, 100, NOW + 86_400_000, NOW - 2000).isDeletable())
-                .isTrue();
+                .isFalse();
         assertThat(round.decide(20, 100, -1, NOW - 2000).isDeletable()).isTrue();
         assertThat(round.decide(30, 100, -1, NOW).isDeletable()).isFalse();
     }
@@ -78,7 +78,7 @@ class RetentionTest {
         assertThat(now).extracting(SegmentRetention::baseOffset).containsExactly(0L, 1L, 2L);
         assertThat(now)
                 .extracting(SegmentRetention::dueMs)
-                .containsExactly(startMs + 5_000, startMs + 10_000, startMs + 10_000);
+                .containsExactly(startMs + 5_000, startMs + 3_610_000, startMs + 3_610_000);
         assertThat(later)
                 .extracting(SegmentRetention::reason)
                 .containsExactly(Reason.TOO_OLD, Reason.WITHIN_LIMITS, Reason.BEHIND_OLDER);

@@ -86,6 +86,10 @@ public final class PartitionFixture {
     private final int brokerId;
     private final Replication replication;
     final Map<String, String> topicKeys = new HashMap<>();
+
+    /** The keys of the broker on which the settings of topics are based. */
+    public final Map<String, String> brokerKeys = new HashMap<>();
+
     final Set<TopicPartition> redirect = new HashSet<>();
     private final List<SimLoop> loops = new ArrayList<>();
     final Alarms alarms = new Alarms();
@@ -208,7 +212,7 @@ public final class PartitionFixture {
     }
 
     TopicConfig topicConfig() {
-        return TopicConfig.of(topicKeys, brokerConfig());
+        return TopicConfig.of(topicKeys, BrokerConfig.of(brokerKeys));
     }
 
     /** Sets a topic key for partitions created from here on. */

@@ -103,6 +103,11 @@ public final class Settings {
         return new Settings(table, all, base);
     }
 
+    /** The settings of the broker, on which a topic's are based. */
+    Settings broker() {
+        return Objects.requireNonNull(base);
+    }
+
     /** Whether this key itself is set, not only a fallback of it. */
     public boolean isSet(String name) {
         table.get(name);

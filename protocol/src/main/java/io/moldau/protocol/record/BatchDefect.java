@@ -10,7 +10,7 @@ public enum BatchDefect {
     BAD_LENGTH(ErrorCode.CORRUPT_MESSAGE),
     /** The batch is larger than the topic allows ({@code max.message.bytes}). */
     TOO_LARGE(ErrorCode.MESSAGE_TOO_LARGE),
-    /** The magic byte names a format other than v2. */
+    /** The magic byte names no format that is allowed here. */
     UNSUPPORTED_MAGIC(ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT),
     /** The checksum does not match the bytes. */
     BAD_CRC(ErrorCode.CORRUPT_MESSAGE),

@@ -40,13 +40,17 @@ public final class BatchFilter implements AutoCloseable {
      * @throws InvalidBatchException if the records cannot be decompressed, or the header's record count cannot be right
      */
     public void open(RecordBatch stored) {
-        batch.wrap(stored.buffer(), stored.position());
+        batch.wrapStored(stored.buffer(), stored.position());
         kept.clear();
         int at = batch.position() + RecordBatch.HEADER_SIZE;
         int size = batch.sizeInBytes() - RecordBatch.HEADER_SIZE;
         CompressionType type = batch.compression();
         count = batch.recordCount();
-        if (type == CompressionType.NONE || count == 0) {
+        if (batch.isLegacy()) {
+            records = MessageSets.records(batch, codecs, maxDecompressedBytes);
+            recordsAt = 0;
+            recordsEnd = records.limit();
+        } else if (type == CompressionType.NONE || count == 0) {
             records = batch.buffer();
             recordsAt = at;
             recordsEnd = at + size;
@@ -122,6 +126,11 @@ public final class BatchFilter implements AutoCloseable {
         return cursor.anyHeaderMatches(predicate);
     }
 
+    /** Whether the record has headers. */
+    public boolean hasHeaders() {
+        return cursor.hasHeaders();
+    }
+
     /** Whether the record deletes its key. */
     public boolean isTombstone() {
         return !cursor.hasValue();
@@ -143,17 +152,34 @@ public final class BatchFilter implements AutoCloseable {
     }
 
     /**
-     * The batch with the kept records, in the original compression.
+     * The batch with the kept records, in the original format and compression.
      *
      * @return the batch, from position to limit of a heap buffer that the caller owns
      */
     public ByteBuffer write() {
-        return write(batch.baseTimestamp(), batch.attributes());
+        return batch.isLegacy() ? writeMessages(batch.magic()) : write(batch.baseTimestamp(), batch.attributes());
+    }
+
+    /**
+     * The kept records as a message set of format 0 or 1 in the original compression, without their headers.
+     *
+     * @return from position to limit of a heap buffer that the caller owns; empty if no record is kept
+     * @throws InvalidBatchException with {@link BatchDefect#UNKNOWN_CODEC} for zstd, and if the messages exceed this
+     *     filter's limit before they are compressed
+     */
+    public ByteBuffer writeMessages(byte magic) {
+        var messages = new MessageSetBuilder(magic, batch.compression(), batch.timestampType(), maxDecompressedBytes);
+        for (rewind(); next(); ) {
+            if (kept.get(index)) {
+                messages.add(offset(), timestamp(), cursor);
+            }
+        }
+        return messages.build(codecs);
     }
 
     /**
      * Like {@link #write()}, with the time from which compaction may remove the batch's tombstones; it replaces the
-     * base timestamp (KIP-534).
+     * base timestamp (KIP-534). For format v2 only.
      */
     public ByteBuffer writeWithDeleteHorizon(long horizonMs) {
         return write(horizonMs, batch.attributes() | RecordBatch.DELETE_HORIZON_BIT);
@@ -206,7 +232,7 @@ public final class BatchFilter implements AutoCloseable {
                 RecordBatch.HEADER_SIZE));
     }
 
-    /** Only the header of a batch, without records. Independent of the open batch. */
+    /** Only the header of a batch of format v2, without records. Independent of the open batch. */
     public ByteBuffer writeEmpty(RecordBatch stored) {
         batch.wrap(stored.buffer(), stored.position());
         kept.clear();

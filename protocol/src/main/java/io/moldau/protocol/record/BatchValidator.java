@@ -32,7 +32,18 @@ public final class BatchValidator {
 
     private final RecordCursor cursor = new RecordCursor();
     private final List<Integer> badRecords = new ArrayList<>(0);
+    private final boolean decompressesAll;
     private long maxTimestamp;
+
+    /** A validator that decompresses only what it must. */
+    public BatchValidator() {
+        this(false);
+    }
+
+    /** @param decompressesAll whether {@link #checkRecords} checks the records of every compressed batch */
+    public BatchValidator(boolean decompressesAll) {
+        this.decompressesAll = decompressesAll;
+    }
 
     /**
      * Checks the header against the bytes and the topic's rules. For a batch with a wrong checksum the result is always
@@ -73,16 +84,17 @@ public final class BatchValidator {
             return walk(batch, batch.buffer(), start, start + size, rules, nowMs);
         }
         boolean timed = rules.timestampType() == TimestampType.LOG_APPEND_TIME || maxTimestamp >= batch.baseTimestamp();
-        if (timed && !rules.keysRequired()) {
+        boolean wanted = decompressesAll || rules.keysRequired();
+        if (timed && !wanted) {
             return null;
         }
-        int maxBytes = rules.keysRequired() ? MAX_KEYED_BYTES : MAX_TIMED_BYTES;
+        int maxBytes = wanted ? MAX_KEYED_BYTES : MAX_TIMED_BYTES;
         try (Codecs codecs = new Codecs()) {
             ByteBuffer records = codecs.decompress(batch.compression(), batch.buffer(), start, size, maxBytes);
             return walk(batch, records, 0, records.limit(), rules, nowMs);
         } catch (InvalidBatchException e) {
             if (e.defect() == BatchDefect.DECOMPRESSED_TOO_LARGE && !rules.keysRequired()) {
-                maxTimestamp = batch.baseTimestamp();
+                maxTimestamp = timed ? maxTimestamp : batch.baseTimestamp();
                 return null;
             }
             return e.defect();

@@ -3,6 +3,7 @@ package io.moldau.protocol.record;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -71,8 +72,31 @@ public final class Codecs implements AutoCloseable {
             from = 0;
             source.get(at, array, 0, count);
         }
+        read(type, codec -> codec.decompress(array, from, count, out));
+        return out.toBuffer();
+    }
+
+    /** Takes what a codec or a stream provides. */
+    interface Reading<T> {
+        void from(T source) throws IOException;
+    }
+
+    /**
+     * Passes on the decompressed form of an array as a stream.
+     *
+     * @throws InvalidBatchException if the bytes are corrupt, or {@code reading} fails
+     */
+    void stream(CompressionType type, byte[] source, Reading<InputStream> reading) {
+        read(type, codec -> {
+            try (InputStream in = codec.open(source, 0, source.length)) {
+                reading.from(in);
+            }
+        });
+    }
+
+    private void read(CompressionType type, Reading<Codec> reading) {
         try {
-            readers.computeIfAbsent(type, t -> create(Compression.of(t))).decompress(array, from, count, out);
+            reading.from(readers.computeIfAbsent(type, t -> create(Compression.of(t))));
         } catch (LinkageError | SnappyError e) {
             throw unavailable(type, e);
         } catch (InvalidBatchException e) {
@@ -82,7 +106,6 @@ public final class Codecs implements AutoCloseable {
             throw new InvalidBatchException(
                     BatchDefect.BAD_COMPRESSION, "corrupt " + type.configName() + " bytes: " + e.getMessage(), e);
         }
-        return out.toBuffer();
     }
 
     /**

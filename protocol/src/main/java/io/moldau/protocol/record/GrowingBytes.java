@@ -76,6 +76,18 @@ final class GrowingBytes extends OutputStream {
         size += count;
     }
 
+    /** Appends bytes from an absolute position of a buffer. */
+    void write(ByteBuffer bytes, int at, int count) {
+        ensureRoom(count);
+        bytes.get(at, array, size, count);
+        size += count;
+    }
+
+    void writeLong(long value) {
+        writeInt((int) (value >>> Integer.SIZE));
+        writeInt((int) value);
+    }
+
     void writeInt(int value) {
         ensureRoom(Integer.BYTES);
         array[size++] = (byte) (value >>> 24);

@@ -2,6 +2,7 @@ package io.moldau.protocol.record;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -24,9 +25,14 @@ final class GzipCodec implements Codec {
 
     @Override
     public void decompress(byte[] source, int from, int count, GrowingBytes out) throws IOException {
-        try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(source, from, count), BUFFER_BYTES)) {
+        try (InputStream in = open(source, from, count)) {
             out.writeAll(in);
         }
+    }
+
+    @Override
+    public InputStream open(byte[] source, int from, int count) throws IOException {
+        return new GZIPInputStream(new ByteArrayInputStream(source, from, count), BUFFER_BYTES);
     }
 
     private static final class LeveledOutput extends GZIPOutputStream {

@@ -2,6 +2,7 @@ package io.moldau.protocol.record;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
@@ -23,6 +24,7 @@ final class Lz4Codec implements Codec {
     private static final int BLOCK_BYTES = 64 * 1024;
     private static final int STORED_BIT = 0x80000000;
     private static final int HEADER_BYTES = 7;
+    private static final int CONTENT_SIZE_FLAG = 0x08;
 
     /**
      * The flags that must be as in {@link #FLAGS}: the version, independent blocks, and two reserved or unsupported
@@ -55,6 +57,19 @@ final class Lz4Codec implements Codec {
         return readable ? null : BatchDefect.UNREADABLE_LZ4_FRAME;
     }
 
+    /**
+     * Sets the checksum of a frame's header. With record format 0, Kafka's clients compute it over the magic number as
+     * well (KIP-57): old ones accept no other, and the library accepts only the right one.
+     */
+    static void setHeaderChecksum(byte[] frame, boolean withMagic) {
+        boolean hasContentSize = frame.length > Integer.BYTES && (frame[Integer.BYTES] & CONTENT_SIZE_FLAG) != 0;
+        int at = HEADER_BYTES - 1 + (hasContentSize ? Long.BYTES : 0);
+        if (at < frame.length) {
+            int from = withMagic ? 0 : Integer.BYTES;
+            frame[at] = (byte) (XXHashFactory.safeInstance().hash32().hash(frame, from, at - from, 0) >>> 8);
+        }
+    }
+
     @Override
     public void compress(byte[] source, int from, int count, GrowingBytes out) {
         out.ensureRoom(HEADER_BYTES);
@@ -84,9 +99,14 @@ final class Lz4Codec implements Codec {
 
     @Override
     public void decompress(byte[] source, int from, int count, GrowingBytes out) throws IOException {
-        try (LZ4FrameInputStream in = new LZ4FrameInputStream(new ByteArrayInputStream(source, from, count))) {
+        try (InputStream in = open(source, from, count)) {
             out.writeAll(in);
         }
+    }
+
+    @Override
+    public InputStream open(byte[] source, int from, int count) throws IOException {
+        return new LZ4FrameInputStream(new ByteArrayInputStream(source, from, count));
     }
 
     private static void writeLittleEndian(GrowingBytes out, int value) {

@@ -2,7 +2,10 @@ package io.moldau.protocol.record;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A flyweight over one record batch of format v2 in a buffer: it has no state of its own, can be {@link #wrap moved} to
@@ -15,9 +18,12 @@ import java.util.zip.CRC32C;
  *
  * <p>{@code baseOffset} and {@code partitionLeaderEpoch} are before the checksummed range, so a broker sets them in
  * place without reading the records. Setting any later field recomputes the checksum.
+ *
+ * <p>{@link #wrapStored} also shows a {@link LegacyMessage} as a batch, without leader epoch and producer. Such a batch
+ * cannot be changed, and the first question for its base offset or its record count decompresses it.
  */
 public final class RecordBatch {
-    /** The magic byte of format v2 (KIP-98), the only one supported. */
+    /** The magic byte of format v2 (KIP-98). */
     public static final byte MAGIC_V2 = 2;
 
     public static final int BASE_OFFSET_AT = 0;
@@ -60,6 +66,9 @@ public final class RecordBatch {
     private ByteBuffer buffer = NOTHING;
     private int position;
 
+    /** Null for format v2. */
+    private @Nullable LegacyMessage legacy;
+
     /**
      * Points this flyweight at the batch that starts at {@code position}. Reads nothing yet: an accessor that reaches
      * beyond the buffer's limit throws {@link IndexOutOfBoundsException}.
@@ -72,7 +81,26 @@ public final class RecordBatch {
         }
         this.buffer = buffer;
         this.position = position;
+        this.legacy = null;
         return this;
+    }
+
+    /**
+     * Like {@link #wrap}, for bytes of a log, which may have any format. Reads the magic byte. A compressed message of
+     * format 0 or 1 must be whole in the buffer before its records are counted.
+     */
+    public RecordBatch wrapStored(ByteBuffer buffer, int position) {
+        LegacyMessage reused = legacy;
+        wrap(buffer, position);
+        if (LegacyMessage.isLegacy(magic())) {
+            legacy = (reused == null ? new LegacyMessage() : reused).wrap(buffer, position);
+        }
+        return this;
+    }
+
+    /** Whether this is a stored message of format 0 or 1. */
+    public boolean isLegacy() {
+        return legacy != null;
     }
 
     /** The buffer that contains this batch, with the position and limit that its owner has set. */
@@ -99,12 +127,12 @@ public final class RecordBatch {
     }
 
     public long baseOffset() {
-        return buffer.getLong(position + BASE_OFFSET_AT);
+        return legacy == null ? buffer.getLong(position + BASE_OFFSET_AT) : legacy.offset() - legacy.lastOffsetDelta();
     }
 
     /** The offset of the last record, including records that compaction has removed. */
     public long lastOffset() {
-        return baseOffset() + lastOffsetDelta();
+        return legacy == null ? baseOffset() + lastOffsetDelta() : legacy.offset();
     }
 
     /** The offset after {@link #lastOffset()}, where the next batch starts. */
@@ -113,46 +141,46 @@ public final class RecordBatch {
     }
 
     public int partitionLeaderEpoch() {
-        return buffer.getInt(position + PARTITION_LEADER_EPOCH_AT);
+        return legacy == null ? buffer.getInt(position + PARTITION_LEADER_EPOCH_AT) : NO_PARTITION_LEADER_EPOCH;
     }
 
     public byte magic() {
         return buffer.get(position + MAGIC_AT);
     }
 
-    /** The stored CRC-32C, as an unsigned 32-bit value. */
+    /** The stored checksum, as an unsigned 32-bit value. */
     public long crc() {
-        return Integer.toUnsignedLong(buffer.getInt(position + CRC_AT));
+        return legacy == null ? Integer.toUnsignedLong(buffer.getInt(position + CRC_AT)) : legacy.crc();
     }
 
     public short attributes() {
-        return buffer.getShort(position + ATTRIBUTES_AT);
+        return legacy == null ? buffer.getShort(position + ATTRIBUTES_AT) : legacy.attributes();
     }
 
     public int lastOffsetDelta() {
-        return buffer.getInt(position + LAST_OFFSET_DELTA_AT);
+        return legacy == null ? buffer.getInt(position + LAST_OFFSET_DELTA_AT) : legacy.lastOffsetDelta();
     }
 
     /** The base of the records' timestamp deltas; the delete horizon if {@link #hasDeleteHorizon()}. */
     public long baseTimestamp() {
-        return buffer.getLong(position + BASE_TIMESTAMP_AT);
+        return legacy == null ? buffer.getLong(position + BASE_TIMESTAMP_AT) : legacy.timestamp();
     }
 
     public long maxTimestamp() {
-        return buffer.getLong(position + MAX_TIMESTAMP_AT);
+        return legacy == null ? buffer.getLong(position + MAX_TIMESTAMP_AT) : legacy.timestamp();
     }
 
     public long producerId() {
-        return buffer.getLong(position + PRODUCER_ID_AT);
+        return legacy == null ? buffer.getLong(position + PRODUCER_ID_AT) : NO_PRODUCER_ID;
     }
 
     public short producerEpoch() {
-        return buffer.getShort(position + PRODUCER_EPOCH_AT);
+        return legacy == null ? buffer.getShort(position + PRODUCER_EPOCH_AT) : NO_PRODUCER_EPOCH;
     }
 
     /** The sequence number of the first record, or {@link #NO_SEQUENCE}. */
     public int baseSequence() {
-        return buffer.getInt(position + BASE_SEQUENCE_AT);
+        return legacy == null ? buffer.getInt(position + BASE_SEQUENCE_AT) : NO_SEQUENCE;
     }
 
     /** The sequence number of the last record, or {@link #NO_SEQUENCE}. After 2^31-1 comes 0. */
@@ -162,7 +190,7 @@ public final class RecordBatch {
     }
 
     public int recordCount() {
-        return buffer.getInt(position + RECORD_COUNT_AT);
+        return legacy == null ? buffer.getInt(position + RECORD_COUNT_AT) : legacy.recordCount();
     }
 
     public boolean hasProducerId() {
@@ -248,8 +276,21 @@ public final class RecordBatch {
         return crc() == computeCrc();
     }
 
-    /** The CRC-32C from the attributes to the batch's end. Does not change the buffer's position and limit. */
+    /** Where the bytes begin that the checksum covers, counted from the batch's start. */
+    public int checksummedFrom() {
+        return legacy == null ? ATTRIBUTES_AT : MAGIC_AT;
+    }
+
+    /** A new checksum of this format's kind, for a batch that is read in pieces. */
+    public Checksum newChecksum() {
+        return legacy == null ? new CRC32C() : new CRC32();
+    }
+
+    /** The checksum of the batch's bytes. Does not change the buffer's position and limit. */
     public long computeCrc() {
+        if (legacy != null) {
+            return legacy.computeCrc();
+        }
         int oldPosition = buffer.position();
         int oldLimit = buffer.limit();
         int end = position + sizeInBytes();

@@ -125,17 +125,23 @@ public final class RecordBatchBuilder {
             throw new IllegalStateException("a batch needs a record");
         }
         ByteBuffer buffer = encodeRecords(codecs);
+        writeHeader(buffer, compression.type(), count, baseTimestamp, maxTimestamp);
+        new RecordBatch().wrap(buffer, 0).setProducerState(producerId, producerEpoch, baseSequence);
+        return buffer;
+    }
+
+    /** Fills the header of the batch that is alone in a buffer, except for the producer's state and the checksum. */
+    static void writeHeader(
+            ByteBuffer buffer, CompressionType codec, int count, long baseTimestamp, long maxTimestamp) {
         buffer.putLong(RecordBatch.BASE_OFFSET_AT, 0);
         buffer.putInt(RecordBatch.LENGTH_AT, buffer.limit() - RecordBatch.LENGTH_OVERHEAD);
         buffer.putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, RecordBatch.NO_PARTITION_LEADER_EPOCH);
         buffer.put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2);
-        buffer.putShort(RecordBatch.ATTRIBUTES_AT, (short) compression.type().id());
+        buffer.putShort(RecordBatch.ATTRIBUTES_AT, (short) codec.id());
         buffer.putInt(RecordBatch.LAST_OFFSET_DELTA_AT, count - 1);
         buffer.putLong(RecordBatch.BASE_TIMESTAMP_AT, baseTimestamp);
         buffer.putLong(RecordBatch.MAX_TIMESTAMP_AT, maxTimestamp);
         buffer.putInt(RecordBatch.RECORD_COUNT_AT, count);
-        new RecordBatch().wrap(buffer, 0).setProducerState(producerId, producerEpoch, baseSequence);
-        return buffer;
     }
 
     private ByteBuffer encodeRecords(Codecs codecs) {

@@ -25,10 +25,19 @@ public final class RecordBatches {
      * Moves to the next complete batch.
      *
      * @return false if none is left; {@link #nextPosition()} is then the end of the complete batches
-     * @throws InvalidBatchException if the next bytes are not a batch of format v2
+     * @throws InvalidBatchException if the next bytes are neither a batch nor a message of format 0 or 1
      */
     public boolean next() {
         int remaining = limit - nextPosition;
+        if (remaining >= LegacyMessage.MIN_SIZE
+                && LegacyMessage.isLegacy(buffer.get(nextPosition + RecordBatch.MAGIC_AT))) {
+            if (LegacyMessage.isWellFormed(buffer, nextPosition, limit)) {
+                nextPosition += batch.wrapStored(buffer, nextPosition).sizeInBytes();
+                return true;
+            } else if (buffer.getInt(nextPosition + RecordBatch.LENGTH_AT) > remaining - RecordBatch.LENGTH_OVERHEAD) {
+                return false;
+            }
+        }
         if (remaining < RecordBatch.HEADER_SIZE) {
             return false;
         }

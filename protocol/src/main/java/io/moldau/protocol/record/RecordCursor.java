@@ -133,6 +133,14 @@ final class RecordCursor {
         return headers;
     }
 
+    /** Appends key and value as a message of format 0 or 1 has them. */
+    void writeKeyAndValue(GrowingBytes out) {
+        out.writeInt(keyLength);
+        out.write(buffer, keyAt, Math.max(0, keyLength));
+        out.writeInt(valueLength);
+        out.write(buffer, valueAt, Math.max(0, valueLength));
+    }
+
     boolean keyMatches(FieldPredicate predicate) {
         return matches(predicate, keyAt, keyLength);
     }

@@ -21,6 +21,10 @@ public final class RecordReader implements AutoCloseable {
      * @throws InvalidBatchException if the records cannot be decompressed, or the header's record count cannot be right
      */
     public RecordIterator read(RecordBatch batch) {
+        if (batch.isLegacy()) {
+            ByteBuffer records = MessageSets.records(batch, codecs, maxDecompressedBytes);
+            return new RecordIterator(batch, records, 0, records.limit());
+        }
         int at = batch.position() + RecordBatch.HEADER_SIZE;
         int size = batch.sizeInBytes() - RecordBatch.HEADER_SIZE;
         CompressionType type = batch.compression();

@@ -10,6 +10,7 @@ import io.moldau.cli.kafka.CoordinatorDecoder.Decoded;
 import io.moldau.cli.log.FileDump;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.record.LogRecord;
+import io.moldau.protocol.record.MessageSets;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordHeader;
 import io.moldau.protocol.record.Sequences;
@@ -23,10 +24,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -161,31 +164,51 @@ public final class KafkaDumpLog implements Callable<Integer> {
         /** The position after the last batch. */
         private long end;
 
+        /** Those of the records of a message of format 0 or 1 that are still to come. */
+        private PrimitiveIterator.OfLong checksums = LongStream.empty().iterator();
+
         @Override
         public void batch(RecordBatch batch, long position, boolean valid) {
             end = position + batch.sizeInBytes();
             console.out()
-                    .println("baseOffset: " + batch.baseOffset() + " lastOffset: " + batch.lastOffset() + " count: "
-                            + batch.recordCount() + " baseSequence: " + batch.baseSequence() + " lastSequence: "
-                            + batch.lastSequence() + " producerId: " + batch.producerId() + " producerEpoch: "
-                            + batch.producerEpoch() + " partitionLeaderEpoch: " + batch.partitionLeaderEpoch()
-                            + " isTransactional: " + batch.isTransactional() + " isControl: " + batch.isControl()
-                            + " deleteHorizonMs: "
-                            + (batch.hasDeleteHorizon() ? OptionalLong.of(batch.baseTimestamp()) : OptionalLong.empty())
-                            + " position: " + position + " " + type(batch) + ": " + batch.maxTimestamp() + " size: "
+                    .println((batch.isLegacy() ? "offset: " + batch.lastOffset() : header(batch)) + " position: "
+                            + position + " " + type(batch) + ": " + batch.maxTimestamp() + " size: "
                             + batch.sizeInBytes() + " magic: " + batch.magic() + " compresscodec: "
                             + FileDump.codec(batch)
                             + " crc: " + batch.crc() + " isvalid: " + valid);
         }
 
+        private static String header(RecordBatch batch) {
+            return "baseOffset: " + batch.baseOffset() + " lastOffset: " + batch.lastOffset() + " count: "
+                    + batch.recordCount() + " baseSequence: " + batch.baseSequence()
+                    + " lastSequence: " + batch.lastSequence() + " producerId: " + batch.producerId()
+                    + " producerEpoch: " + batch.producerEpoch()
+                    + " partitionLeaderEpoch: " + batch.partitionLeaderEpoch() + " isTransactional: "
+                    + batch.isTransactional() + " isControl: " + batch.isControl()
+                    + " deleteHorizonMs: "
+                    + (batch.hasDeleteHorizon() ? OptionalLong.of(batch.baseTimestamp()) : OptionalLong.empty());
+        }
+
         private static String type(RecordBatch batch) {
+            if (batch.magic() == 0) {
+                return "NoTimestampType";
+            }
             return batch.timestampType() == TimestampType.CREATE_TIME ? "CreateTime" : "LogAppendTime";
         }
 
         @Override
         public void record(RecordBatch batch, LogRecord record, @Nullable ControlRecord marker) {
             StringBuilder line = new StringBuilder("|");
-            if (!skipMetadata) {
+            if (!skipMetadata && batch.isLegacy()) {
+                if (record.offset() == batch.baseOffset() || !checksums.hasNext()) {
+                    checksums = LongStream.of(MessageSets.checksums(batch, FileDump.MAX_BATCH_BYTES))
+                            .iterator();
+                }
+                // No record with a wrong checksum gets here. The brace is in Kafka's line as well.
+                line.append(" offset: " + record.offset() + " " + type(batch) + ": " + record.timestamp() + " keySize: "
+                        + size(record.key()) + " valueSize: " + size(record.value()) + " isValid: true crc: "
+                        + checksums.nextLong() + "}");
+            } else if (!skipMetadata) {
                 int sequence = batch.baseSequence() == RecordBatch.NO_SEQUENCE
                         ? RecordBatch.NO_SEQUENCE
                         : Sequences.plus(batch.baseSequence(), (int) (record.offset() - batch.baseOffset()));

@@ -35,7 +35,7 @@ public final class FileDump {
     private static final int WINDOW_BYTES = 256 << 10;
 
     /** Limit on the records of one batch, compressed and not. */
-    private static final int MAX_BATCH_BYTES = 128 << 20;
+    public static final int MAX_BATCH_BYTES = 128 << 20;
 
     /** Takes the entries of a file, in their order. A batch and its records are valid during the call only. */
     public interface Sink {
@@ -118,7 +118,6 @@ public final class FileDump {
         try (DiskFile file = directory.open(name, Access.READ);
                 RecordReader reader = new RecordReader(MAX_BATCH_BYTES)) {
             cursor.start(file, 0, Math.min(file.size(), maxBytes));
-            cursor.refuseOldFormat();
             while (cursor.next()) {
                 RecordBatch batch = cursor.batch();
                 if (batch.lastOffset() >= from) {
@@ -144,7 +143,7 @@ public final class FileDump {
         }
         ByteBuffer bytes = ByteBuffer.allocate(cursor.sizeInBytes());
         file.read(bytes, cursor.position());
-        RecordBatch batch = new RecordBatch().wrap(bytes.flip(), 0);
+        RecordBatch batch = new RecordBatch().wrapStored(bytes.flip(), 0);
         try {
             for (Iterator<LogRecord> all = reader.read(batch); all.hasNext(); ) {
                 LogRecord record = all.next();

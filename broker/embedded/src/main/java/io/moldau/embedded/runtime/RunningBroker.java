@@ -64,6 +64,7 @@ final class RunningBroker {
                 loops.partitions(),
                 loops.background(),
                 loops.jobThreads(),
+                loops.conversionThreads(),
                 loops.quorumThread(),
                 setup -> {
                     throw new IllegalStateException("an embedded cluster has no quorum");

@@ -3,6 +3,7 @@ package io.moldau.broker.api.fetch;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.BrokerRequests;
 import io.moldau.broker.api.LeaderHints;
+import io.moldau.broker.api.fetch.DownConversion.Converted;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
@@ -16,21 +17,29 @@ import io.moldau.config.NetworkConfig;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
+import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.metrics.Counters;
+import io.moldau.protocol.record.MemoryRecords;
+import io.moldau.protocol.record.Records;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
+import io.netty.buffer.Unpooled;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles Fetch. Stateless: the sessions of clients live in {@link FetchSessionCacheShard}. */
 public final class FetchHandler implements ApiHandler<FetchRequest> {
 
-    /** Older versions expect record formats that are not stored. */
-    private static final int LOWEST_VERSION = 4;
+    private static final int FORMAT_1_SINCE = 2;
+    private static final int FORMAT_2_SINCE = 4;
+    private static final int ZSTD_SINCE = 10;
 
     private static final int CONSUMER = -1;
 
@@ -47,6 +56,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private final Supplier<MetadataImage> cluster;
     private final ReplicationQuota leaderQuota;
     private final NetworkConfig network;
+    private final Background conversions;
 
     /**
      * @param cluster the cluster's metadata, with the topics' ids and the leaders of partitions that other brokers
@@ -54,13 +64,16 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
      * @param leaderQuota counts the bytes sent for throttled partitions
      * @param network has the limit on one response to a consumer ({@code fetch.max.bytes}), and the listeners that
      *     brokers use
+     * @param conversions convert records for consumers of formats 0 and 1
      */
     public FetchHandler(
             Partitions partitions,
             FetchSessionCache sessions,
             Supplier<MetadataImage> cluster,
             ReplicationQuota leaderQuota,
-            NetworkConfig network) {
+            NetworkConfig network,
+            Background conversions) {
+        this.conversions = conversions;
         this.partitions = partitions;
         this.sessions = sessions;
         this.cluster = cluster;
@@ -71,11 +84,6 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     @Override
     public ApiKey api() {
         return ApiKey.FETCH;
-    }
-
-    @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
     }
 
     @Override
@@ -143,7 +151,14 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         return new Reader.Consumer(
                 body.rackId(),
                 replica == ANY_REPLICA || version >= FetchRequest.RACK_ID_SINCE,
-                body.isolationLevel() == READ_COMMITTED);
+                body.isolationLevel() == READ_COMMITTED,
+                formatOf(version),
+                version >= ZSTD_SINCE);
+    }
+
+    /** The newest record format that a client knows. */
+    private static byte formatOf(int version) {
+        return (byte) (version >= FORMAT_2_SINCE ? 2 : version >= FORMAT_1_SINCE ? 1 : 0);
     }
 
     /**
@@ -189,21 +204,72 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : Math.min(quotaBytes, network.maxFetchBytes()));
         FetchOperation operation =
                 new FetchOperation(request.on(owner.loop()), session, reader, limits, request.quotas(), results -> {
-                    count(results, ofReplica);
                     if (isShortOf(limits, results.values())) {
                         sessions.metrics()
                                 .increment(ofReplica ? FetchMetric.EXPIRED_FOLLOWERS : FetchMetric.EXPIRED_CONSUMERS);
                     }
-                    boolean readCommitted = body.isolationLevel() == READ_COMMITTED;
-                    FetchResponse response =
-                            FetchResponses.of(session, plan.onlyChanged(), results, readCommitted, hints(request));
-                    request.respond(response, () -> FetchResponses.release(response));
+                    if (version < FORMAT_2_SINCE && results.values().stream().anyMatch(ReadResult::hasRecords)) {
+                        convert(
+                                request,
+                                request.on(owner.loop()),
+                                results,
+                                messages -> respond(request, body, session, false, results, messages));
+                    } else {
+                        respond(request, body, session, plan.onlyChanged(), results, Map.of());
+                    }
                 });
         operation.start(partitions, cluster.get().topicNames()::get, request.access());
         request.loop().run(() -> {
             request.parked();
             request.onAbandoned(() -> owner.loop().run(operation::cancel));
         });
+    }
+
+    /** Replaces the slices in the results with message sets, which {@code then} receives on the session's loop. */
+    private void convert(
+            Request request,
+            Loop loop,
+            Map<FetchTarget, ReadResult> results,
+            Consumer<Map<FetchTarget, Records>> then) {
+        RequestHeader header = request.header();
+        conversions.run(
+                () -> DownConversion.run(results, formatOf(header.apiVersion()), header.correlationId()),
+                loop,
+                (converted, failure) -> {
+                    results.values().forEach(result -> result.slice().end(failure == null));
+                    if (converted == null) {
+                        throw new IllegalStateException("converting records has failed", failure);
+                    }
+                    Map<FetchTarget, Records> messages = new HashMap<>();
+                    results.replaceAll((target, result) -> {
+                        Converted each = converted.getOrDefault(target, Converted.NOTHING);
+                        if (each.messages().length > 0) {
+                            messages.put(target, new MemoryRecords(Unpooled.wrappedBuffer(each.messages())));
+                            Counters<TopicMetric> metrics =
+                                    partitions.metrics().of(target.partition().topic());
+                            metrics.add(TopicMetric.BYTES_OUT, each.messages().length);
+                            metrics.add(TopicMetric.FETCH_CONVERSIONS, each.records());
+                        }
+                        return each.error() == ErrorCode.NONE
+                                ? result.withoutRecords()
+                                : ReadResult.failed(each.error());
+                    });
+                    then.accept(messages);
+                });
+    }
+
+    private void respond(
+            Request request,
+            FetchRequest body,
+            FetchSession session,
+            boolean onlyChanged,
+            Map<FetchTarget, ReadResult> results,
+            Map<FetchTarget, Records> messages) {
+        count(results, session.isOfReplica());
+        var shape = new FetchResponses.Shape(
+                request.header().apiVersion(), onlyChanged, body.isolationLevel() == READ_COMMITTED, hints(request));
+        FetchResponse response = FetchResponses.of(session, shape, results, messages);
+        request.respond(response, () -> FetchResponses.release(response));
     }
 
     private LeaderHints hints(Request request) {

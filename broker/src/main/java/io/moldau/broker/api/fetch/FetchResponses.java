@@ -17,7 +17,7 @@ import io.moldau.protocol.record.Records;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -35,6 +35,17 @@ final class FetchResponses {
             return ORDER.compare(this, other);
         }
     }
+
+    /**
+     * What a response has to look like.
+     *
+     * @param onlyChanged whether to omit unchanged partitions: see {@link FetchTarget#hasChanged}
+     * @param hints names the leaders of partitions that other brokers lead
+     */
+    record Shape(int version, boolean onlyChanged, boolean readCommitted, LeaderHints hints) {}
+
+    /** Older consumers would give up at this error, and retry at NOT_LEADER_OR_FOLLOWER. */
+    private static final int STORAGE_ERROR_SINCE = 6;
 
     private FetchResponses() {}
 
@@ -70,31 +81,37 @@ final class FetchResponses {
      * Builds the response with the records, or errors, of the partitions that were read.
      *
      * @param results by the partition that was read; the response now owns their slices
-     * @param onlyChanged whether to omit unchanged partitions: see {@link FetchTarget#hasChanged}
-     * @param hints names the leaders of partitions that other brokers lead
+     * @param messages the converted records of results without a slice
      */
     static FetchResponse of(
             FetchSession session,
-            boolean onlyChanged,
+            Shape shape,
             Map<FetchTarget, ReadResult> results,
-            boolean readCommitted,
-            LeaderHints hints) {
-        Map<Topic, List<PartitionData>> topics = new LinkedHashMap<>();
+            Map<FetchTarget, Records> messages) {
+        List<FetchableTopicResponse> responses = new ArrayList<>();
+        Map<Topic, List<PartitionData>> open = new HashMap<>();
         results.forEach((target, result) -> {
-            if (!onlyChanged || target.hasChanged(result)) {
-                topics.computeIfAbsent(
-                                new Topic(target.key().topicId(), target.key().topic()), topic -> new ArrayList<>())
-                        .add(partition(target, result, readCommitted, hints));
-                session.sent(target, result);
+            if (shape.onlyChanged() && !target.hasChanged(result)) {
+                return;
             }
+            var topic = new Topic(target.key().topicId(), target.key().topic());
+            // A full response has the order of its request, even where that names a topic twice.
+            if (!shape.onlyChanged() && !open.containsKey(topic)) {
+                open.clear();
+            }
+            open.computeIfAbsent(topic, absent -> {
+                        List<PartitionData> partitions = new ArrayList<>();
+                        responses.add(new FetchableTopicResponse(topic.name(), topic.id(), partitions));
+                        return partitions;
+                    })
+                    .add(partition(target, result, messages.getOrDefault(target, MemoryRecords.EMPTY), shape));
+            session.sent(target, result);
         });
-        List<FetchableTopicResponse> responses = new ArrayList<>(topics.size());
-        topics.forEach(
-                (topic, partitions) -> responses.add(new FetchableTopicResponse(topic.name(), topic.id(), partitions)));
         return FetchResponse.builder()
                 .sessionId(session.id())
                 .responses(responses)
-                .nodeEndpoints(hints.nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
+                .nodeEndpoints(
+                        shape.hints().nodes(node -> new NodeEndpoint(node.id(), node.host(), node.port(), node.rack())))
                 .build();
     }
 
@@ -115,16 +132,16 @@ final class FetchResponses {
                 .toList();
     }
 
-    private static PartitionData partition(
-            FetchTarget target, ReadResult result, boolean readCommitted, LeaderHints hints) {
-        Records records = result.hasRecords() ? new FileRecords(result.slice()) : MemoryRecords.EMPTY;
+    private static PartitionData partition(FetchTarget target, ReadResult result, Records messages, Shape shape) {
+        Records records = result.hasRecords() ? new FileRecords(result.slice()) : messages;
+        boolean unknown = result.error() == ErrorCode.KAFKA_STORAGE_ERROR && shape.version() < STORAGE_ERROR_SINCE;
         PartitionData.Builder data = PartitionData.builder()
                 .partitionIndex(target.key().partition())
-                .errorCode(result.error().code())
+                .errorCode((unknown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : result.error()).code())
                 .highWatermark(result.highWatermark())
                 .lastStableOffset(result.lastStableOffset())
                 .logStartOffset(result.logStartOffset())
-                .abortedTransactions(readCommitted ? aborted(result) : null)
+                .abortedTransactions(shape.readCommitted() ? aborted(result) : null)
                 .preferredReadReplica(result.preferredReplica())
                 .records(records);
         ReadResult.DivergingEpoch diverging = result.diverging();
@@ -133,7 +150,8 @@ final class FetchResponses {
         }
         TopicPartition id = target.resolved();
         if (id != null) {
-            hints.forError(result.error(), id.topic(), id.partition())
+            shape.hints()
+                    .forError(result.error(), id.topic(), id.partition())
                     .ifPresent(known -> data.currentLeader(new LeaderIdAndEpoch(known.leader(), known.leaderEpoch())));
         }
         return data.build();

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 
 /** Turns the results of the partitions into the response that the producer's {@code acks} calls for. */
 final class ProduceResponder {
+    private static final int STORAGE_ERROR_SINCE = 4;
 
     private final Request request;
     private final ProduceRequest body;
@@ -77,10 +78,10 @@ final class ProduceResponder {
                 .build();
     }
 
-    private static PartitionProduceResponse answer(String topic, int partition, AppendReply reply, LeaderHints hints) {
+    private PartitionProduceResponse answer(String topic, int partition, AppendReply reply, LeaderHints hints) {
         PartitionProduceResponse.Builder answer = PartitionProduceResponse.builder()
                 .index(partition)
-                .errorCode(reply.error().code())
+                .errorCode(known(reply.error()).code())
                 .baseOffset(reply.baseOffset())
                 .logAppendTimeMs(reply.logAppendTimeMs())
                 .logStartOffset(reply.logStartOffset())
@@ -89,6 +90,13 @@ final class ProduceResponder {
         hints.forError(reply.error(), topic, partition)
                 .ifPresent(known -> answer.currentLeader(new LeaderIdAndEpoch(known.leader(), known.leaderEpoch())));
         return answer.build();
+    }
+
+    /** An older producer would give up at an error that it does not know, and retries at this one. */
+    private ErrorCode known(ErrorCode error) {
+        return error == ErrorCode.KAFKA_STORAGE_ERROR && request.header().apiVersion() < STORAGE_ERROR_SINCE
+                ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+                : error;
     }
 
     private static List<BatchIndexAndErrorMessage> recordErrors(AppendReply reply) {

@@ -8,6 +8,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
 import io.moldau.protocol.record.CompressionType;
+import io.moldau.protocol.record.LegacyMessage;
 import io.moldau.protocol.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -19,16 +20,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal refuses every batch, or null
  * @param zstdAllowed whether clients of this version know zstd (KIP-110)
+ * @param messagesAllowed whether this version carries message sets of formats 0 and 1
  * @param deniedTopics the topics to which the client may not write
  */
-record ProduceRules(@Nullable AppendReply refusal, boolean zstdAllowed, Set<String> deniedTopics) {
+record ProduceRules(
+        @Nullable AppendReply refusal, boolean zstdAllowed, boolean messagesAllowed, Set<String> deniedTopics) {
 
     private static final int ZSTD_SINCE = 7;
 
-    /**
-     * The first version that carries batches of format v2. Older ones are advertised nevertheless, because librdkafka
-     * before 2.11.1 compresses only for brokers that list version 0 (KAFKA-18659).
-     */
+    /** The first version that carries only batches of format v2. */
     private static final int BATCHES_SINCE = 3;
 
     static ProduceRules of(int version, ProduceRequest body, List<ByteBuf> batches, Access access) {
@@ -36,25 +36,21 @@ record ProduceRules(@Nullable AppendReply refusal, boolean zstdAllowed, Set<Stri
             String id = body.transactionalId();
             if (id == null || !access.allows(Permission.WRITE_TRANSACTIONAL_ID, id)) {
                 return new ProduceRules(
-                        AppendReply.failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null), false, Set.of());
+                        AppendReply.failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null),
+                        false,
+                        false,
+                        Set.of());
             }
         }
         Set<String> denied = access.denied(Permission.WRITE_TOPIC, body.topicData(), TopicProduceData::name);
-        if (version < BATCHES_SINCE) {
-            return new ProduceRules(
-                    AppendReply.failed(
-                            ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
-                            "produce requests before version 3 carry record formats that are not stored"),
-                    false,
-                    denied);
-        }
         if (body.acks() < -1 || body.acks() > 1) {
             return new ProduceRules(
                     AppendReply.failed(ErrorCode.INVALID_REQUIRED_ACKS, "acks=" + body.acks() + ": must be 0, 1 or -1"),
                     false,
+                    false,
                     denied);
         }
-        return new ProduceRules(null, version >= ZSTD_SINCE, denied);
+        return new ProduceRules(null, version >= ZSTD_SINCE, version < BATCHES_SINCE, denied);
     }
 
     /** The header of each batch decides, not whether the request has a transactional id (CVE-2018-17196). */
@@ -62,9 +58,14 @@ record ProduceRules(@Nullable AppendReply refusal, boolean zstdAllowed, Set<Stri
         return (attributes(batch) & RecordBatch.TRANSACTIONAL_BIT) != 0;
     }
 
-    /** No attributes for a batch without a whole header, which its partition refuses. */
+    private static boolean isMessageSet(ByteBuf records) {
+        return records.readableBytes() > RecordBatch.MAGIC_AT
+                && LegacyMessage.isLegacy(records.getByte(records.readerIndex() + RecordBatch.MAGIC_AT));
+    }
+
+    /** No attributes for a message set, nor for a batch without a whole header, which its partition refuses. */
     private static int attributes(ByteBuf batch) {
-        return batch.readableBytes() < RecordBatch.HEADER_SIZE
+        return batch.readableBytes() < RecordBatch.HEADER_SIZE || isMessageSet(batch)
                 ? 0
                 : batch.getShort(batch.readerIndex() + RecordBatch.ATTRIBUTES_AT);
     }
@@ -79,6 +80,12 @@ record ProduceRules(@Nullable AppendReply refusal, boolean zstdAllowed, Set<Stri
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "only brokers write to the internal topic " + topic);
         } else if (refusal != null) {
             return refusal;
+        } else if (messagesAllowed && !batch.isReadable()) {
+            // An empty message set is valid, and gets no offset.
+            return AppendReply.failed(ErrorCode.NONE, null);
+        } else if (!messagesAllowed && isMessageSet(batch)) {
+            return AppendReply.failed(
+                    ErrorCode.INVALID_RECORD, "produce requests of version 3 or newer carry only record format 2");
         }
         boolean zstd = (attributes(batch) & CompressionType.ID_MASK) == CompressionType.ZSTD.id();
         return zstd && !zstdAllowed

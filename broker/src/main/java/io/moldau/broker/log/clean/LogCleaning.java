@@ -146,8 +146,27 @@ public final class LogCleaning {
         job.startRewrite();
         keyMemoryShare = Math.min(1, (double) keys.size() * KeyOffsets.ENTRY_BYTES / limits.keyMemoryBytes());
         long deleteRetentionMs = config.compaction().deleteRetentionMs();
-        var selection = new RecordSelection(keys, records, endOffset, log.lastBatches(), nowMs, deleteRetentionMs);
+        var selection = new RecordSelection(
+                keys, records, endOffset, log.lastBatches(), nowMs, deleteRetentionMs, legacyExpiredEnd());
         rewriteFrom(Long.MIN_VALUE, selection, endOffset);
+    }
+
+    /**
+     * The end of the segments whose tombstones of formats 0 and 1 have expired. As in Kafka, a clean segment must be
+     * {@code delete.retention.ms} younger than they are: it was cleaned no sooner than it was written.
+     */
+    private long legacyExpiredEnd() {
+        int clean = segments.floor(range.startOffset());
+        long end = 0;
+        for (int i = 0; i < clean; i++) {
+            long youngerByMs =
+                    segments.get(clean - 1).lastAppendMs() - segments.get(i).lastAppendMs();
+            if (youngerByMs < config.compaction().deleteRetentionMs()) {
+                break;
+            }
+            end = segments.get(i).endOffset();
+        }
+        return end;
     }
 
     /** Runs the second pass on the next group of neighbours, then on those after it. */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * are gone (KIP-534).
  *
  * <p>A transaction marker stays as long as the log has a batch of its transaction, and for {@code delete.retention.ms}
- * after the first cleaning that found none: a follower may be copying that batch. For one thread at a time.
+ * after the first cleaning that found none: a follower may be copying that batch.
+ *
+ * <p>Formats 0 and 1 have neither a delete horizon nor empty batches. Their tombstones expire by the age of their
+ * segment, and the last record of a cleaning stays. For one thread at a time.
  */
 final class RecordSelection {
     private final KeyOffsets keys;
@@ -23,6 +26,7 @@ final class RecordSelection {
     private final Map<Long, LastBatch> lastBatches;
     private final long nowMs;
     private final long deleteHorizonMs;
+    private final long legacyExpiredEnd;
 
     /**
      * @param keys of the dirty part, up to {@code endOffset}
@@ -30,6 +34,7 @@ final class RecordSelection {
      * @param lastBatches of each producer: they are kept even without records, as a restart reads the producer's epoch
      *     and last sequence number from them
      * @param deleteRetentionMs how long tombstones stay
+     * @param legacyExpiredEnd the tombstones of formats 0 and 1 have expired below this offset
      */
     RecordSelection(
             KeyOffsets keys,
@@ -37,7 +42,9 @@ final class RecordSelection {
             long endOffset,
             Map<Long, LastBatch> lastBatches,
             long nowMs,
-            long deleteRetentionMs) {
+            long deleteRetentionMs,
+            long legacyExpiredEnd) {
+        this.legacyExpiredEnd = legacyExpiredEnd;
         this.keys = keys;
         this.records = records;
         this.endOffset = endOffset;
@@ -66,7 +73,7 @@ final class RecordSelection {
         if (isObsolete || records.keptCount() == 0) {
             return headerIfLast(batch);
         }
-        if (tombstones && !batch.hasDeleteHorizon()) {
+        if (tombstones && !batch.hasDeleteHorizon() && !batch.isLegacy()) {
             return records.writeWithDeleteHorizon(deleteHorizonMs);
         }
         return records.keepsAll() ? unchanged(batch) : records.write();
@@ -91,12 +98,15 @@ final class RecordSelection {
     }
 
     private boolean isExpired(RecordBatch batch) {
-        return batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs;
+        return batch.isLegacy()
+                ? batch.lastOffset() < legacyExpiredEnd
+                : batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs;
     }
 
-    /** The header of a batch without its records. */
+    /** The header of a batch without its records; null for formats 0 and 1. */
+    @Nullable
     ByteBuffer empty(RecordBatch batch) {
-        return records.writeEmpty(batch);
+        return batch.isLegacy() ? null : records.writeEmpty(batch);
     }
 
     /** @return whether tombstones are among the records that stay */
@@ -104,7 +114,7 @@ final class RecordSelection {
         boolean expired = isExpired(batch);
         boolean tombstones = false;
         for (records.open(batch); records.next(); ) {
-            boolean beyond = records.offset() >= endOffset;
+            boolean beyond = records.offset() >= (batch.isLegacy() ? endOffset - 1 : endOffset);
             if (beyond || (!(expired && records.isTombstone()) && isLatest(records.key(), records.offset()))) {
                 records.keep();
                 tombstones |= !beyond && records.isTombstone();

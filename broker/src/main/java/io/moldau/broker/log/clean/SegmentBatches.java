@@ -7,7 +7,7 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
 /**
  * Reads the batches of a segment's slice, whole and with their checksums checked, a bounded number of bytes at a time.
@@ -122,21 +122,21 @@ public final class SegmentBatches implements AutoCloseable {
         if (bytes.remaining() < RecordBatch.HEADER_SIZE) {
             throw damage("the last batch is cut off");
         }
-        RecordBatch header = new RecordBatch().wrap(bytes, bytes.position());
+        RecordBatch header = new RecordBatch().wrapStored(bytes, bytes.position());
         long size = (long) RecordBatch.LENGTH_OVERHEAD + header.length();
         if (reachesBeyondSlice(bytes)) {
             throw damage("a batch reaches beyond the end of the file");
         }
-        if (size > readBuffer.trustedBytes() && checksum(bytes, (int) size) != header.crc()) {
+        if (size > readBuffer.trustedBytes() && checksum(header, (int) size) != header.crc()) {
             throw damage("the checksum does not match");
         }
         readBuffer.grow((int) size);
     }
 
-    private long checksum(ByteBuffer header, int size) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate(header.capacity());
-        CRC32C crc = new CRC32C();
-        int at = position + RecordBatch.ATTRIBUTES_AT;
+    private long checksum(RecordBatch header, int size) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate(header.buffer().capacity());
+        Checksum crc = header.newChecksum();
+        int at = position + header.checksummedFrom();
         while (at < position + size) {
             chunk.clear().limit(Math.min(chunk.capacity(), position + size - at));
             int count = slice.read(at, chunk);

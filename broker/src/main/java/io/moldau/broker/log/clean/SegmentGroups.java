@@ -4,7 +4,7 @@ import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.config.TopicConfig;
-import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.record.LegacyMessage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,6 +45,6 @@ final class SegmentGroups {
      */
     private static long indexableBytes(TopicConfig.Segments limits) {
         long entries = limits.maxIndexBytes() / TimeIndex.ENTRY_BYTES - 1L;
-        return entries * Math.max(limits.indexIntervalBytes(), RecordBatch.HEADER_SIZE);
+        return entries * Math.max(limits.indexIntervalBytes(), LegacyMessage.MIN_SIZE);
     }
 }

@@ -49,7 +49,8 @@ final class SegmentRewrite implements BatchVisitor {
         } else {
             lastDropped = null;
             draft.append(remainder);
-            writtenEnd = readEnd;
+            // A compressed message of format 0 or 1 ends with the last record that it has kept.
+            writtenEnd = batch.isLegacy() ? remainder.getLong(remainder.position()) + 1 : readEnd;
         }
         return true;
     }

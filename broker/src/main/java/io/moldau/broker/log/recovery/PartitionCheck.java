@@ -11,7 +11,6 @@ import io.moldau.broker.log.producer.CorruptSnapshotException;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
-import io.moldau.broker.log.segment.OldFormatException;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.protocol.api.TopicPartition;
@@ -34,7 +33,6 @@ public final class PartitionCheck {
     private static final String MISLEADING =
             "a broker trusts it at its start, and may miss records that it looks up. Stop"
                     + " the broker and delete the file: the next start builds it anew";
-    private static final String NOT_SERVED = "a broker does not serve this replica, and leaves its files as they are";
 
     private final LogDir dir;
     private final boolean clean;
@@ -129,8 +127,6 @@ public final class PartitionCheck {
                 if (!segment.transactions().isComplete()) {
                     addIndex(directory, base, SegmentFiles.TXN_INDEX, "an entry is no aborted transaction", REBUILT);
                 }
-            } catch (OldFormatException e) {
-                findings.add(new Damage(segment.logPath(), e.position(), e.reason(), NOT_SERVED));
             } finally {
                 recovery.cursor().stop();
                 segment.abandon();
@@ -157,7 +153,6 @@ public final class PartitionCheck {
         long offset = segment.baseOffset();
         End gap = null;
         segment.start(cursor, 0, segment.sizeInBytes());
-        cursor.refuseOldFormat();
         try {
             while (cursor.next()) {
                 String defect = recovery.defect(segment, offset, next == null ? Long.MAX_VALUE : next);

@@ -47,7 +47,6 @@ public final class SegmentRecovery {
      *     batch has none
      * @param visitor receives the header of every valid batch
      * @return what has to be cut, or null if everything is valid
-     * @throws io.moldau.broker.log.segment.OldFormatException if the rest is not damage, but records of an old format
      */
     public @Nullable CorruptTail recover(
             Segment segment,
@@ -68,7 +67,6 @@ public final class SegmentRecovery {
         }
         int validBytes = segment.sizeInBytes();
         segment.start(cursor, validBytes, fileBytes);
-        cursor.refuseOldFormat();
         boolean torn = reason.equals(CUT_OFF) && cursor.isRestTorn(checksum);
         return new CorruptTail(
                 segment.logPath(), validBytes, fileBytes - validBytes, segment.endOffset(), reason, torn);

@@ -6,8 +6,6 @@ import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.OffsetRange;
-import io.moldau.broker.log.segment.OldFormat;
-import io.moldau.broker.log.segment.OldFormatException;
 import io.moldau.broker.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -139,13 +137,10 @@ public final class StaleFiles {
         String path = SegmentFiles.path(directory, swappedBase, SegmentFiles.LOG + SegmentFiles.SWAP);
         long end = swappedBase + 1;
         try (DiskFile file = disk.open(path, Access.READ)) {
-            OldFormat.refuse(file, 0, file.size());
             cursor.start(file, 0, file.size());
             while (cursor.next()) {
                 end = cursor.batch().nextOffset();
             }
-        } catch (OldFormatException e) {
-            throw e;
         } catch (CorruptSegmentException e) {
             LOG.warn("A cleaned segment is damaged: {}", e.getMessage());
         } finally {

@@ -5,6 +5,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * For one thread at a time.
  */
 public final class BatchChecksum {
-    private final CRC32C crc = new CRC32C();
+    private Checksum crc = new CRC32C();
     private final int bufferBytes;
 
     /** Exclusive end of the bytes that {@link #crc} covers. */
@@ -26,20 +27,20 @@ public final class BatchChecksum {
         this.bufferBytes = bufferBytes;
     }
 
-    /** The CRC-32C of the batch at this position; {@code sizeInBytes} comes from its header. */
-    public long of(DiskFile file, long position, int sizeInBytes) throws IOException {
-        start(position);
-        return upTo(file, position + sizeInBytes);
+    /** The checksum of the batch with this header, which lies at this position. */
+    public long of(DiskFile file, long position, RecordBatch header) throws IOException {
+        start(header, position);
+        return upTo(file, position + header.sizeInBytes());
     }
 
     /** Starts the checksum of a batch whose end is not known. */
-    void start(long position) {
-        crc.reset();
-        coveredEnd = position + RecordBatch.ATTRIBUTES_AT;
+    void start(RecordBatch header, long position) {
+        crc = header.newChecksum();
+        coveredEnd = position + header.checksummedFrom();
     }
 
     /**
-     * The CRC-32C of the batch if it ends at this position, which must not decrease between calls, so that each byte is
+     * The checksum of the batch if it ends at this position, which must not decrease between calls, so that each byte is
      * read once.
      */
     long upTo(DiskFile file, long endPosition) throws IOException {

@@ -1,6 +1,8 @@
 package io.moldau.broker.log.segment;
 
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.protocol.record.CompressionType;
+import io.moldau.protocol.record.LegacyMessage;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the batches of a file by their headers, through a small window of the file. Checks only what the walk needs:
- * length, magic, and that the offsets of a batch are not negative.
+ * length, magic, and that the offsets of a batch are not negative. A message of format 0 or 1 counts as a batch; a
+ * compressed one is read whole, as its header lacks its first offset.
  *
  * <p>Reused from walk to walk; for one thread at a time.
  */
@@ -53,6 +56,10 @@ public final class BatchCursor {
         file = null;
         endPosition = 0;
         nextPosition = 0;
+        if (batch.isLegacy()) {
+            // It may have a large buffer of its own.
+            batch.wrap(NO_WINDOW, 0);
+        }
     }
 
     /**
@@ -64,10 +71,15 @@ public final class BatchCursor {
     public boolean next() throws IOException {
         long at = nextPosition;
         long remaining = endPosition - at;
-        if (remaining < RecordBatch.HEADER_SIZE) {
+        if (remaining < LegacyMessage.MIN_SIZE) {
             return false;
         }
         int index = windowIndex(at);
+        if (isMessage(at, index)) {
+            return nextMessage(at, index);
+        } else if (remaining < RecordBatch.HEADER_SIZE) {
+            return false;
+        }
         batch.wrap(window, index);
         int length = batch.length();
         if (length < MIN_LENGTH) {
@@ -87,6 +99,50 @@ public final class BatchCursor {
         return true;
     }
 
+    /** Whether the bytes here have format 0 or 1, and their lengths add up as far as the file has them. */
+    private boolean isMessage(long at, int index) throws IOException {
+        byte magic = window.get(index + RecordBatch.MAGIC_AT);
+        if (!LegacyMessage.isLegacy(magic) || endPosition - at < LegacyMessage.headerSize(magic)) {
+            return false;
+        }
+        int valueLengthAt = LegacyMessage.valueLengthAt(window, index);
+        if (valueLengthAt < 0 || at + valueLengthAt + Integer.BYTES > endPosition) {
+            return valueLengthAt >= 0;
+        }
+        int valueLength = valueLengthAt <= window.limit() - index - Integer.BYTES
+                ? window.getInt(index + valueLengthAt)
+                : read(at + valueLengthAt, Integer.BYTES).getInt(0);
+        int size = RecordBatch.LENGTH_OVERHEAD + window.getInt(index + RecordBatch.LENGTH_AT);
+        return LegacyMessage.endsWithValue(size, valueLengthAt, valueLength);
+    }
+
+    private boolean nextMessage(long at, int index) throws IOException {
+        int size = batch.wrapStored(window, index).sizeInBytes();
+        if (batch.lastOffset() < 0) {
+            throw damage(at, "impossible offset " + batch.lastOffset());
+        } else if (size > endPosition - at) {
+            return false;
+        }
+        position = at;
+        nextPosition = at + size;
+        if ((batch.attributes() & CompressionType.ID_MASK) != 0 && !isWhole(wholeBatch())) {
+            batch.wrapStored(read(at, size), 0);
+        }
+        return true;
+    }
+
+    private boolean isWhole(RecordBatch current) {
+        return sizeInBytes() <= current.buffer().limit() - current.position();
+    }
+
+    private ByteBuffer read(long at, int bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(bytes);
+        if (file().read(buffer, at) < bytes) {
+            throw new EOFException(file() + " ends at " + (at + buffer.position()) + ", not at " + endPosition);
+        }
+        return buffer.flip();
+    }
+
     /** The header of the current batch; its records may not be in the buffer. The same object every time. */
     public RecordBatch batch() {
         return batch;
@@ -94,16 +150,16 @@ public final class BatchCursor {
 
     /** The current batch, whole in its buffer if it fits into the window. */
     public RecordBatch wholeBatch() throws IOException {
-        if (batch.position() + sizeInBytes() > window.limit() && sizeInBytes() <= window.capacity()) {
+        if (!isWhole(batch) && sizeInBytes() <= window.capacity()) {
             fill(position);
-            batch.wrap(window, 0);
+            batch.wrapStored(window, 0);
         }
         return batch;
     }
 
     /** Whether the current batch is a header alone, which compaction has left. A damaged header does not count. */
     public boolean isEmptyBatch() {
-        return sizeInBytes() == RecordBatch.HEADER_SIZE && batch.isCrcValid();
+        return sizeInBytes() == RecordBatch.HEADER_SIZE && !batch.isLegacy() && batch.isCrcValid();
     }
 
     /** The position of the current batch in the file. */
@@ -127,27 +183,18 @@ public final class BatchCursor {
     }
 
     /**
-     * Checks the format of the next records.
-     *
-     * @throws OldFormatException if it is from before Kafka 0.11
-     */
-    public void refuseOldFormat() throws IOException {
-        OldFormat.refuse(file(), nextPosition, endPosition);
-    }
-
-    /**
      * Whether the bytes left are the beginning of one batch, left by a process that was killed during a write. A whole
      * batch with a damaged length looks the same, but its checksum is valid up to the next batch or the end.
      */
     public boolean isRestTorn(BatchChecksum checksum) throws IOException {
         long start = nextPosition;
-        if (endPosition - start < RecordBatch.HEADER_SIZE) {
+        if (endPosition - start < RecordBatch.HEADER_SIZE || isMessage(start, windowIndex(start))) {
             return true;
         }
         batch.wrap(window, windowIndex(start));
         long crc = batch.crc();
         long nextOffset = batch.nextOffset();
-        checksum.start(start);
+        checksum.start(batch, start);
         for (long at = start + RecordBatch.HEADER_SIZE; at <= endPosition - RecordBatch.HEADER_SIZE; at++) {
             long offset = window.getLong(windowIndex(at));
             boolean mayFollow = offset >= nextOffset && offset - nextOffset <= Integer.MAX_VALUE;
@@ -160,17 +207,17 @@ public final class BatchCursor {
 
     /** Whether the checksum of the current batch is valid; reads the batch unless it is in the window. */
     public boolean isCrcValid(BatchChecksum checksum) throws IOException {
-        if (batch.position() + sizeInBytes() <= window.limit()) {
+        if (isWhole(batch)) {
             return batch.isCrcValid();
         }
-        return checksum.of(file(), position, sizeInBytes()) == batch.crc();
+        return checksum.of(file(), position, batch) == batch.crc();
     }
 
     private int windowIndex(long at) throws IOException {
         if (window.capacity() == 0) {
             window = ByteBuffer.allocate(windowBytes).limit(0);
         }
-        if (at < windowStart || at + RecordBatch.HEADER_SIZE > windowStart + window.limit()) {
+        if (at < windowStart || Math.min(at + RecordBatch.HEADER_SIZE, endPosition) > windowStart + window.limit()) {
             fill(at);
         }
         return (int) (at - windowStart);
@@ -182,7 +229,7 @@ public final class BatchCursor {
         int count = file().read(window, at);
         window.flip();
         windowStart = at;
-        if (count < RecordBatch.HEADER_SIZE) {
+        if (count < Math.min(RecordBatch.HEADER_SIZE, endPosition - at)) {
             throw new EOFException(file() + " ends at " + (at + count) + ", not at " + endPosition);
         }
     }

@@ -1,7 +1,7 @@
 package io.moldau.broker.log.segment;
 
 /** Bytes of a segment that cannot be record batches. They are damaged on disk and must not reach a reader. */
-public class CorruptSegmentException extends RuntimeException {
+public final class CorruptSegmentException extends RuntimeException {
     private final long position;
     private final String reason;
 
@@ -10,11 +10,7 @@ public class CorruptSegmentException extends RuntimeException {
      * @param reason what is wrong there, in words
      */
     public CorruptSegmentException(String file, long position, String reason) {
-        this(file + " is damaged at position " + position + ": " + reason, reason, position);
-    }
-
-    CorruptSegmentException(String message, String reason, long position) {
-        super(message);
+        super(file + " is damaged at position " + position + ": " + reason);
         this.position = position;
         this.reason = reason;
     }

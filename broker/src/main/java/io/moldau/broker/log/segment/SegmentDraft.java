@@ -106,7 +106,7 @@ public final class SegmentDraft {
         if (size > Integer.MAX_VALUE - sizeInBytes) {
             throw new CorruptSegmentException(path(SegmentFiles.LOG, SegmentFiles.CLEANED), sizeInBytes, "too large");
         }
-        header.wrap(batch, batch.position());
+        header.wrapStored(batch, batch.position());
         indexes.reserve(size, indexIntervalBytes);
         indexes.added(header, sizeInBytes, indexIntervalBytes);
         if (size > writeBuffer.remaining()) {

@@ -3,6 +3,7 @@ package io.moldau.broker.log.segment;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.index.OffsetIndex;
 import io.moldau.broker.log.index.TimeIndex;
+import io.moldau.protocol.record.LegacyMessage;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ final class SegmentIndexes {
             return;
         }
         // A batch takes one entry at most, however small the interval is.
-        int entries = 1 + batchBytes / Math.max(RecordBatch.HEADER_SIZE, intervalBytes);
+        int entries = 1 + batchBytes / Math.max(LegacyMessage.MIN_SIZE, intervalBytes);
         offsets.reserve(entries);
         times.reserve(entries + 1);
     }
@@ -120,8 +121,8 @@ final class SegmentIndexes {
         if (recent == null) {
             recent = new RecentBatches();
         }
-        // A read that begins at a batch without records has to see its header.
-        if (header.recordCount() > 0) {
+        // A read that begins at a batch without records has to see its header. A message's base offset is costly.
+        if (!header.isLegacy() && header.recordCount() > 0) {
             recent.add(header.baseOffset(), position);
         }
         noteTimestamp(header);

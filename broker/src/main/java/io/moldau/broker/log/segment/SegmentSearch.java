@@ -142,7 +142,7 @@ final class SegmentSearch {
         if (indexes.isMaxTimestampKnown()) {
             return;
         }
-        if (segment.sizeInBytes() == 0) {
+        if (segment.sizeInBytes() == 0 || (indexes.times().entries() == 0 && lacksTimestamps(cursor))) {
             indexes.readMaxTimestamp();
             return;
         }
@@ -154,6 +154,20 @@ final class SegmentSearch {
         // An index that lost its last entries looks complete. If timestamps rise with offsets, no batch is left here.
         while (cursor.next()) {
             indexes.noteTimestamp(cursor.batch());
+        }
+    }
+
+    /** Whether the first and the last batches have no timestamps, as in format 0: the time index is rightly empty. */
+    private boolean lacksTimestamps(BatchCursor cursor) throws IOException {
+        try {
+            segment.start(cursor, 0, segment.sizeInBytes());
+            boolean lacks = cursor.next() && cursor.batch().maxTimestamp() < 0;
+            for (segment.startTail(cursor); lacks && cursor.next(); ) {
+                lacks = cursor.batch().maxTimestamp() < 0;
+            }
+            return lacks;
+        } catch (CorruptSegmentException e) {
+            return false;
         }
     }
 

@@ -13,7 +13,6 @@ import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.LogServices;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
-import io.moldau.broker.log.segment.OldFormatException;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
@@ -240,11 +239,7 @@ final class StoreOpening {
             } else if (error instanceof IOException e) {
                 run.dir().fail("opening " + partition, e);
             } else {
-                if (error instanceof OldFormatException) {
-                    LOG.error("{} is not served: {}", partition, error.getMessage());
-                } else {
-                    LOG.error("{} in {} cannot be opened", partition, run.dir(), error);
-                }
+                LOG.error("{} in {} cannot be opened", partition, run.dir(), error);
                 unopened.put(partition, run.dir());
                 run.dir().noteUnopenedLog();
             }

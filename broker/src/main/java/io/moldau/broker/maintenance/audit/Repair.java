@@ -253,7 +253,7 @@ final class Repair {
                     boolean empty = !chunk.batches().hasRemaining();
                     long firstOffset = empty
                             ? chunk.nextOffset()
-                            : new RecordBatch().wrap(chunk.batches(), 0).baseOffset();
+                            : new RecordBatch().wrapStored(chunk.batches(), 0).baseOffset();
                     if (firstOffset > range.start() && !check.mayHaveGaps()) {
                         throw new ReadFailure(
                                 ErrorCode.CORRUPT_MESSAGE, "it lacks " + range.below(firstOffset), firstOffset);

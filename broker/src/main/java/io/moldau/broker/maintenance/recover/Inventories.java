@@ -188,7 +188,7 @@ public final class Inventories {
             while (cursor.next() && cursor.sizeInBytes() <= MAX_BATCH_BYTES) {
                 ByteBuffer bytes = ByteBuffer.allocate(cursor.sizeInBytes());
                 segment.read(bytes, cursor.position());
-                RecordBatch batch = new RecordBatch().wrap(bytes.flip(), 0);
+                RecordBatch batch = new RecordBatch().wrapStored(bytes.flip(), 0);
                 if (batch.isCrcValid() && !batch.isControl() && batch.recordCount() > 0) {
                     return ownerOf(reader.read(batch).next().key());
                 }

@@ -44,7 +44,8 @@ class FetchHandlerTest {
                         sessions,
                         () -> MetadataImage.EMPTY,
                         broker.leaderQuota,
-                        BrokerConfig.of(all).network()));
+                        BrokerConfig.of(all).network(),
+                        broker.scheduler.background()));
         FetchRequest request = FetchRequest.builder()
                 .replicaState(new ReplicaState(FOLLOWER, -1))
                 .sessionId(UNKNOWN_SESSION)

@@ -106,7 +106,8 @@ class FetchPlanTest {
         for (FetchTarget target : sessionOf(plan).targets()) {
             all.put(target, results[all.size()]);
         }
-        return FetchResponses.of(sessionOf(plan), plan.onlyChanged(), all, false, NO_HINTS);
+        return FetchResponses.of(
+                sessionOf(plan), new FetchResponses.Shape(12, plan.onlyChanged(), false, NO_HINTS), all, Map.of());
     }
 
     @Test

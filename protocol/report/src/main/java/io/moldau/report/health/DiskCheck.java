@@ -57,8 +57,8 @@ enum DiskCheck implements Check {
                 findings.add(
                         RISK,
                         some(held) + ": records with timestamps in the future",
-                        "Kafka brokers keep them, and all records after them, until that time and the retention have"
-                                + " passed; lookups by time find the wrong records on any broker",
+                        "brokers keep them, and all records after them, until that time and the retention have"
+                                + " passed; lookups by time find the wrong records",
                         "correct the clock or the timestamps of the producer; moldau config set"
                                 + " message.timestamp.after.max.ms=3600000 --topic "
                                 + Untrusted.word(held.get(0).topic()) + " refuses such records");

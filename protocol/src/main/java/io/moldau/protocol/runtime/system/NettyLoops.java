@@ -42,6 +42,7 @@ public final class NettyLoops implements AutoCloseable {
     private final BackgroundThreads resolver;
     private final BackgroundThreads quorumThread;
     private final BackgroundThreads jobThreads;
+    private final BackgroundThreads conversionThreads;
 
     /**
      * @param networkLoops at least 1
@@ -56,6 +57,7 @@ public final class NettyLoops implements AutoCloseable {
         this.quorumThread = new BackgroundThreads("quorum-log", 1, BACKGROUND_QUEUE);
         this.resolver = new BackgroundThreads("resolver", 1, RESOLVER_QUEUE);
         this.jobThreads = BackgroundThreads.lowPriority("job", JOB_THREADS, JOB_QUEUE);
+        this.conversionThreads = new BackgroundThreads("conversion", Math.max(1, networkLoops / 2), BACKGROUND_QUEUE);
     }
 
     /** The loops that own connections, as one group for the transport. */
@@ -96,6 +98,11 @@ public final class NettyLoops implements AutoCloseable {
         return jobThreads;
     }
 
+    /** Threads that convert records for old consumers, so that neither a loop nor an fsync waits for that. */
+    public Background conversionThreads() {
+        return conversionThreads;
+    }
+
     /**
      * A thread that resolves host names. Separate from the {@link #background} threads: a connection to another broker
      * must not wait until thousands of logs are created.
@@ -108,6 +115,7 @@ public final class NettyLoops implements AutoCloseable {
     @Override
     public void close() {
         jobThreads.close();
+        conversionThreads.close();
         background.close();
         quorumThread.close();
         resolver.close();
