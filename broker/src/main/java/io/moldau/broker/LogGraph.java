@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.records.AlterReplicaLogDirsHandler;
 import io.moldau.broker.api.records.DescribeLogDirsHandler;
 import io.moldau.broker.control.TopicFactReads;
 import io.moldau.broker.inspect.relations.Source;
@@ -17,6 +18,7 @@ import io.moldau.broker.metrics.LogMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
+import io.moldau.config.LogMoveConfig;
 import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.membership.LogDirNotifier;
 import io.moldau.controller.store.VerifiedStore;
@@ -71,6 +73,8 @@ final class LogGraph implements Part {
                 loop,
                 partition -> partitions.shardOf(partition).loop(),
                 this::onLogDirFailure);
+        store.configure(LogMoveConfig.of(configs.broker().get().settings()));
+        configs.broker().listen(config -> store.configure(LogMoveConfig.of(config.settings())));
         this.notifier = new LogDirNotifier(ports.store(), loop, broker.id());
         TopicFactReads facts = new TopicFactReads(verified, loop);
         var unconfirmed = new UnconfirmedTopics(verified, loop, facts, configs.stored(), store);
@@ -101,7 +105,9 @@ final class LogGraph implements Part {
 
     @Override
     public List<ApiHandler<?>> handlers() {
-        return List.of(new DescribeLogDirsHandler(store, broker.loop(), partitions));
+        return List.of(
+                new DescribeLogDirsHandler(store, broker.loop(), partitions),
+                new AlterReplicaLogDirsHandler(store, broker.loop(), broker::image));
     }
 
     @Override

@@ -47,13 +47,14 @@ class JmxIT {
 
     /** Patterns of the MBeans that Kafka alone has, or Moldau alone; each with the reason. */
     private static final Map<String, String> DIFFERENCES = new TreeMap<>(Map.ofEntries(
-            Map.entry(".*request=AlterReplicaLogDirs", "APIs that Moldau does not offer"),
             Map.entry(
                     ".*request=(LeaderAndIsr|UpdateMetadata|AllocateProducerIds|StopReplica|AlterPartition),(version|error)",
                     "a controller of Moldau calls its own broker without a request"),
             Map.entry(".*request=ListGroups,(version|error)", "a scrape of /metrics asks for the groups"),
             Map.entry(".*type=SocketServer,name=ControlPlane.*", "there is no separate listener for controllers"),
-            Map.entry(".*type=ReplicaAlterLogDirsManager.*", "logs do not move between directories"),
+            Map.entry(
+                    ".*type=ReplicaAlterLogDirsManager.*MinFetchRate.*|.*MinFetchRate.*type=ReplicaAlterLogDirsManager.*",
+                    "a move copies files, and fetches nothing"),
             Map.entry(
                     ".*type=(AddPartitionsManager-channel|alter-partition|controller-channel|forwarding"
                             + "|txn-marker-channel)-metrics.*",

@@ -8,7 +8,8 @@ public enum JobKind {
     RECOVERY,
     COMPACTION,
     AUDIT,
-    SCAN;
+    SCAN,
+    MOVE;
 
     /** The word that operators see. */
     public String label() {

@@ -3,6 +3,7 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.move.MoveThrottle;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
@@ -43,6 +44,7 @@ public final class Log {
     private RecordFormats formats;
     private @Nullable Uuid topicId;
     private boolean held;
+    private @Nullable LogMove move;
 
     /** May be called on any thread; the log belongs to the context's loop from then on. */
     Log(LogContext context, TopicConfig config, LoadedLog loaded) {
@@ -64,8 +66,29 @@ public final class Log {
         return context.partition();
     }
 
+    /** The log directory, which a move changes. Any thread. */
     public LogDir dir() {
         return context.dir();
+    }
+
+    /**
+     * Begins a move to another log directory. It must have ended before the next one, and before the log is closed.
+     *
+     * @param future the name of the copy in {@code target}
+     * @param onEnd runs on the loop, once
+     */
+    public LogMove moveTo(LogDir target, String future, MoveThrottle throttle, Consumer<LogMove.Outcome> onEnd) {
+        context.requireOpen();
+        move = new LogMove(this, state, target, future, throttle, outcome -> {
+            move = null;
+            onEnd.accept(outcome);
+        });
+        return move;
+    }
+
+    /** The copy in the log directory to which the log is moving, or null. */
+    public @Nullable FutureLog future() {
+        return move == null ? null : move.describe();
     }
 
     /** The topic's id, or null if {@code partition.metadata} is missing or damaged. */

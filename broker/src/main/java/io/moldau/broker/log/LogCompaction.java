@@ -43,6 +43,7 @@ public final class LogCompaction {
     private final BatchCursor cursor;
     private @Nullable LogCleaning currentCleaning;
     private boolean stopped;
+    private boolean moving;
     private boolean enabled;
     private long pausedUntilMs = Long.MIN_VALUE;
 
@@ -78,6 +79,7 @@ public final class LogCompaction {
         context.loop().assertOnLoop();
         if (!rules.enabled()
                 || stopped
+                || moving
                 || !idle.isDone()
                 || state.integrity().quarantine().toAudit() != null
                 || damage != null
@@ -228,6 +230,19 @@ public final class LogCompaction {
 
     void repaired() {
         damage = null;
+    }
+
+    /** No cleaning runs while the log is copied to another log directory: the copy would have to begin again. */
+    void setMoving(boolean isMoving) {
+        moving = isMoving;
+        if (isMoving && currentCleaning != null) {
+            currentCleaning.abort();
+        }
+    }
+
+    /** Whether no cleaning and no repair has drafts in the directory. */
+    boolean isIdle() {
+        return idle.isDone();
     }
 
     /** Aborts the running cleaning and starts no other. */

@@ -205,7 +205,8 @@ final class LogDurability {
     /** Requests that everything below {@code endOffset} becomes durable; returns at once. */
     void flush(long endOffset) {
         requestedOffset = Math.max(requestedOffset, endOffset);
-        if (flushing || requestedOffset <= recoveryPoint || !context.dir().isOnline()) {
+        // A held flush would force the files that a move has left by then.
+        if (flushing || requestedOffset <= recoveryPoint || !context.dir().isOnline() || context.holdsTasks()) {
             return;
         }
         long target = requestedOffset;

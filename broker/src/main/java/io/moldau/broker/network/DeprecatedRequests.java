@@ -26,6 +26,7 @@ public final class DeprecatedRequests {
             Map.entry(ApiKey.DELETE_TOPICS, 0),
             Map.entry(ApiKey.OFFSET_FOR_LEADER_EPOCH, 1),
             Map.entry(ApiKey.DESCRIBE_CONFIGS, 0),
+            Map.entry(ApiKey.ALTER_REPLICA_LOG_DIRS, 0),
             Map.entry(ApiKey.DESCRIBE_LOG_DIRS, 0),
             Map.entry(ApiKey.DESCRIBE_ACLS, 0),
             Map.entry(ApiKey.CREATE_ACLS, 0),

@@ -28,6 +28,12 @@ public record StorageConfig(
         } else if (directories.stream().distinct().count() < directories.size()) {
             validation.problem("log.dirs=" + String.join(",", directories) + ": names a directory twice");
         }
+        // A stored cordon may outlive its directory, and must not keep other stored settings from taking effect.
+        if (settings.entry(KeyTable.broker().get(LogMoveConfig.CORDONED)).source()
+                == ConfigSource.STATIC_BROKER_CONFIG) {
+            LogMoveConfig.problemOfCordon(String.join(",", settings.getList(LogMoveConfig.CORDONED)), settings)
+                    .ifPresent(validation::problem);
+        }
         return new StorageConfig(
                 directories,
                 settings.getInt("num.recovery.threads.per.data.dir"),

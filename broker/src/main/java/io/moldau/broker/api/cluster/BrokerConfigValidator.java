@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.KeyTable;
+import io.moldau.config.LogMoveConfig;
 import io.moldau.config.Settings;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
@@ -33,7 +34,10 @@ record BrokerConfigValidator(ConfigEntity entity, Map<String, String> defaults, 
 
     @Override
     public Optional<String> problemOf(String name, String value) {
-        return BrokerOverrides.problemOf(name, value, isForAll());
+        return BrokerOverrides.problemOf(name, value, isForAll())
+                .or(() -> name.equals(LogMoveConfig.CORDONED)
+                        ? LogMoveConfig.problemOfCordon(value, broker.settings())
+                        : Optional.empty());
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.moldau.broker.api.records;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.log.FutureLog;
+import io.moldau.broker.log.Log;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.network.Request;
@@ -28,10 +30,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Answers DescribeLogDirs: which logs are in which directory, and their sizes (KIP-113). Stateless. */
+/** Answers DescribeLogDirs: which logs and copies of moves are in which directory, and their sizes (KIP-113). Stateless. */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequest> {
 
-    private record Size(LogDir dir, TopicPartition partition, long bytes) {}
+    private record Size(LogDir dir, TopicPartition partition, long bytes, long offsetLag, boolean isFuture) {}
 
     private final LogStore store;
     private final Loop storeLoop;
@@ -80,8 +82,12 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         List<Size> sizes = new ArrayList<>();
         for (Partition partition : shard.partitions()) {
             if (wanted.test(partition.id())) {
-                sizes.add(new Size(
-                        partition.log().dir(), partition.id(), partition.log().sizeInBytes()));
+                Log log = partition.log();
+                sizes.add(new Size(log.dir(), partition.id(), log.sizeInBytes(), 0, false));
+                FutureLog future = log.future();
+                if (future != null) {
+                    sizes.add(new Size(future.dir(), partition.id(), future.sizeInBytes(), future.offsetLag(), true));
+                }
             }
         }
         return sizes;
@@ -110,6 +116,8 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                     .add(DescribeLogDirsPartition.builder()
                             .partitionIndex(size.partition().partition())
                             .partitionSize(size.bytes())
+                            .offsetLag(size.offsetLag())
+                            .isFutureKey(size.isFuture())
                             .build());
         }
         return DescribeLogDirsResult.builder()

@@ -10,7 +10,9 @@ import io.moldau.protocol.runtime.Loop;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogContext {
     private final TopicPartition partition;
-    private final LogDir dir;
+    private volatile LogDir dir;
+    private final Disk disk = new FollowingDisk(this);
     private final String directory;
     private final Loop loop;
     private final LogServices services;
@@ -35,6 +38,9 @@ public final class LogContext {
     private boolean closed;
 
     private @Nullable Runnable onIdle;
+
+    /** The starts of the tasks that wait for {@link #resumeTasks}, or null if tasks start at once. */
+    private @Nullable List<Runnable> heldTasks;
 
     /** @param loop owns the log */
     public LogContext(TopicPartition partition, LogDir dir, Loop loop, LogServices services, Clock clock) {
@@ -71,8 +77,37 @@ public final class LogContext {
         return clock;
     }
 
+    /** The disk of {@link #dir()}, also after a move. */
     public Disk disk() {
-        return dir.disk();
+        return disk;
+    }
+
+    /**
+     * Starts no further background task until {@link #resumeTasks}. The log must not be closed meanwhile.
+     *
+     * @param whenIdle runs once no task is pending, now or later
+     */
+    public void holdTasks(Runnable whenIdle) {
+        loop.assertOnLoop();
+        heldTasks = new ArrayList<>();
+        onIdle = whenIdle;
+        runIfIdle();
+    }
+
+    public boolean holdsTasks() {
+        return heldTasks != null;
+    }
+
+    /** Starts the tasks that were held, in their order. */
+    public void resumeTasks() {
+        List<Runnable> due = Objects.requireNonNull(heldTasks);
+        heldTasks = null;
+        due.forEach(Runnable::run);
+    }
+
+    /** Switches to a log directory that has the same files, while tasks are held and the log's files are closed. */
+    public void moveTo(LogDir target) {
+        dir = target;
     }
 
     /**
@@ -105,6 +140,10 @@ public final class LogContext {
 
     /** Runs such work on other threads than those of the logs. */
     public <T> void attempt(Background threads, Callable<T> work, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+        if (heldTasks != null) {
+            heldTasks.add(() -> attempt(threads, work, done));
+            return;
+        }
         pendingTasks++;
         threads.run(work, loop, (result, error) -> {
             done.accept(result, error);

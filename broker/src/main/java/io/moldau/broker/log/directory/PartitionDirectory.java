@@ -2,10 +2,11 @@ package io.moldau.broker.log.directory;
 
 import io.moldau.protocol.api.TopicPartition;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The names of partition directories, in use and waiting for deletion. */
+/** The names of partition directories, in use, being copied by a move, and waiting for deletion. */
 public final class PartitionDirectory {
     private static final String DELETED_SUFFIX = "-delete";
 
@@ -13,6 +14,10 @@ public final class PartitionDirectory {
      * How Kafka and {@link #deletedName} mark a directory. Others that just end with the suffix must not be deleted.
      */
     private static final Pattern DELETED = Pattern.compile(".*\\.[0-9a-f]{32}" + DELETED_SUFFIX);
+
+    private static final String FUTURE_SUFFIX = "-future";
+    private static final Pattern FUTURE = Pattern.compile("(.*)\\.[0-9a-f]{32}" + FUTURE_SUFFIX);
+    private static final int UNIQUE_LENGTH = 1 + 32;
 
     private static final int MAX_NAME_LENGTH = 255;
     private static final int MAX_TOPIC_LENGTH = 249;
@@ -54,6 +59,25 @@ public final class PartitionDirectory {
     /** The name of a directory that is marked for deletion: unique, and never that of a partition in use. */
     public static String deletedName(TopicPartition partition, RandomGenerator random) {
         return uniqueName(partition, random, DELETED_SUFFIX);
+    }
+
+    /** Whether the name of a future directory has room for the whole topic, which a restart needs. */
+    public static boolean hasFutureName(TopicPartition partition) {
+        return nameOf(partition).length() + UNIQUE_LENGTH + FUTURE_SUFFIX.length() <= MAX_NAME_LENGTH;
+    }
+
+    /** A unique name for the copy of a move, as Kafka has it; the partition must {@linkplain #hasFutureName have} one. */
+    public static String futureName(TopicPartition partition, RandomGenerator random) {
+        return uniqueName(partition, random, FUTURE_SUFFIX);
+    }
+
+    /** The partition whose future directory has this name, or null if this is no such name. */
+    public static @Nullable TopicPartition parseFuture(String name) {
+        if (!name.endsWith(FUTURE_SUFFIX)) {
+            return null;
+        }
+        Matcher future = FUTURE.matcher(name);
+        return future.matches() ? parse(future.group(1)) : null;
     }
 
     /** The name of a directory that brokers neither serve nor delete: unique, and never that of a partition in use. */

@@ -63,6 +63,11 @@ abstract class IndexFile {
         return entries;
     }
 
+    /** The bytes of the entries, or -1 without a file. An active file is longer. */
+    public final long usedBytes() {
+        return exists ? (long) entries * entryBytes : -1;
+    }
+
     final int capacity() {
         return (int) (capacityBytes / entryBytes);
     }

@@ -35,6 +35,9 @@ public final class Segment {
     /** Exclusive. */
     private long endOffset;
 
+    /** How often the file was cut, or the indexes were built again. */
+    private int rewrites;
+
     private Segment(
             Disk disk,
             String directory,
@@ -109,6 +112,19 @@ public final class Segment {
     /** The aborted transactions whose markers are in this segment. */
     public TransactionIndex transactions() {
         return transactions;
+    }
+
+    /** How much of each file counts now. Reads no file. */
+    public SegmentExtent extent() {
+        return new SegmentExtent(
+                this,
+                rewrites + transactions.rewrites(),
+                baseOffset,
+                endOffset,
+                sizeInBytes,
+                indexes.offsets().usedBytes(),
+                indexes.times().usedBytes(),
+                transactions.usedBytes());
     }
 
     /** How many more entries both indexes can take. */
@@ -232,6 +248,7 @@ public final class Segment {
 
     /** Truncates the file. Indexes and counts are wrong until the following {@link #startOver} or {@link #scanTail}. */
     public void cutAt(int position) throws IOException {
+        rewrites++;
         file().truncate(position);
         sizeInBytes = position;
     }
@@ -256,6 +273,7 @@ public final class Segment {
      * Clears indexes and counts, as if the segment were empty: each batch of the file has to be {@link #added} again.
      */
     public void startOver() throws IOException {
+        rewrites++;
         unseal();
         indexes.clear();
         sizeInBytes = 0;
@@ -331,7 +349,7 @@ public final class Segment {
         abandon();
     }
 
-    /** Closes the files permanently, as they are. */
+    /** Closes the files as they are. */
     public void abandon() throws IOException {
         file.release();
         indexes.close();

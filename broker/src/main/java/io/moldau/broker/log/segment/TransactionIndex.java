@@ -35,6 +35,8 @@ public final class TransactionIndex {
     private ByteBuffer window = NO_WINDOW;
     private int windowStart;
 
+    private int rewrites;
+
     private TransactionIndex(Disk disk, String path, long baseOffset) {
         this.disk = disk;
         this.file = new LazyFile(disk, path, () -> Access.WRITE);
@@ -68,6 +70,16 @@ public final class TransactionIndex {
         return entries;
     }
 
+    /** The bytes of the entries, or {@link SegmentExtent#NO_FILE} without any. */
+    long usedBytes() {
+        return entries == 0 ? SegmentExtent.NO_FILE : (long) entries * ENTRY_BYTES;
+    }
+
+    /** How often the index has {@linkplain #startOver started over}. */
+    int rewrites() {
+        return rewrites;
+    }
+
     /** Reads all entries, and marks the index as incomplete if one is wrong. */
     public void check() throws IOException {
         long before = baseOffset - 1;
@@ -93,6 +105,7 @@ public final class TransactionIndex {
         close();
         disk.delete(file.path());
         entries = 0;
+        rewrites++;
         unforced = false;
         complete = true;
     }

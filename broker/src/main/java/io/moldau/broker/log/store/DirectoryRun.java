@@ -3,6 +3,7 @@ package io.moldau.broker.log.store;
 import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
+import io.moldau.broker.log.checkpoint.MoveMarker;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.directory.LogDir;
@@ -43,6 +44,7 @@ final class DirectoryRun {
     private final ShutdownMarker last;
     private final String bootId;
     private final List<TopicPartition> partitions;
+    private final InterruptedMoves moves;
 
     /** Whether the directory was empty although others were in use: new, or its volume is not mounted. */
     private boolean mayBeUnmounted;
@@ -56,12 +58,14 @@ final class DirectoryRun {
             ShutdownMarker last,
             String bootId,
             List<TopicPartition> partitions,
+            InterruptedMoves moves,
             boolean mayBeUnmounted) {
         this.dir = dir;
         this.lock = lock;
         this.last = last;
         this.bootId = bootId;
         this.partitions = partitions;
+        this.moves = moves;
         this.mayBeUnmounted = mayBeUnmounted;
     }
 
@@ -73,7 +77,9 @@ final class DirectoryRun {
         try {
             ShutdownMarker last = ShutdownMarker.read(disk);
             var dir = new LogDir(disk, onFailure);
-            List<TopicPartition> partitions = clear(dir);
+            List<String> names = disk.list("");
+            List<TopicPartition> partitions = clear(dir, names);
+            InterruptedMoves moves = InterruptedMoves.find(dir, names);
             if (!dir.lacksTransactions()) {
                 dir.markTransactionsIndexed();
             }
@@ -83,7 +89,7 @@ final class DirectoryRun {
                 ShutdownMarker.start(disk, bootId);
             }
             started = true;
-            return new DirectoryRun(dir, lock, last, bootId, partitions, disk.exists(UNFILLED_NAME));
+            return new DirectoryRun(dir, lock, last, bootId, partitions, moves, disk.exists(UNFILLED_NAME));
         } finally {
             if (!started) {
                 lock.close();
@@ -101,9 +107,8 @@ final class DirectoryRun {
     }
 
     /** Deletes the partition directories marked for deletion, and returns the others. */
-    private static List<TopicPartition> clear(LogDir dir) throws IOException {
+    private static List<TopicPartition> clear(LogDir dir, List<String> names) throws IOException {
         var partitions = new ArrayList<TopicPartition>();
-        List<String> names = dir.disk().list("");
         noteVanishedLogs(dir, names);
         for (String name : names) {
             if (!dir.disk().isDirectory(name)) {
@@ -117,7 +122,7 @@ final class DirectoryRun {
                 partitions.add(partition);
             } else if (name.endsWith("-stray")) {
                 LOG.warn("{} in {} is a log that was set aside: see moldau log strays", name, dir);
-            } else if (!name.startsWith(METADATA_PREFIX)) {
+            } else if (!name.startsWith(METADATA_PREFIX) && PartitionDirectory.parseFuture(name) == null) {
                 LOG.warn("Ignoring {} in {}: no partition in use has such a name", name, dir);
             }
         }
@@ -126,16 +131,16 @@ final class DirectoryRun {
     }
 
     /**
-     * A log that the checkpoints list, and that no broker has renamed for deletion, was removed by hand. The controller
+     * A log that the checkpoints list, and that is neither renamed for deletion nor the copy of a move, was removed by hand. The controller
      * must not count on that replica; the mark is durable before the entries are dropped.
      */
     private static void noteVanishedLogs(LogDir dir, List<String> names) throws IOException {
         Set<TopicPartition> vanished = dir.highWatermarks().partitions();
         vanished.addAll(dir.recoveryPoints().partitions());
         for (String name : names) {
-            boolean deleted = PartitionDirectory.isDeleted(name);
+            boolean hasSuffix = PartitionDirectory.isDeleted(name) || PartitionDirectory.parseFuture(name) != null;
             TopicPartition present =
-                    PartitionDirectory.parse(deleted ? name.substring(0, name.lastIndexOf('.')) : name);
+                    PartitionDirectory.parse(hasSuffix ? name.substring(0, name.lastIndexOf('.')) : name);
             if (present != null) {
                 vanished.remove(present);
             }
@@ -182,6 +187,23 @@ final class DirectoryRun {
     /** The partitions that have a directory here. */
     List<TopicPartition> partitions() {
         return partitions;
+    }
+
+    InterruptedMoves moves() {
+        return moves;
+    }
+
+    /** Removes the markers of the moves that the start has settled. */
+    void removeMarkers(Set<TopicPartition> undecided) {
+        try {
+            for (TopicPartition partition : moves.marked()) {
+                if (dir.isOnline() && !undecided.contains(partition)) {
+                    MoveMarker.remove(dir.disk(), PartitionDirectory.nameOf(partition));
+                }
+            }
+        } catch (IOException e) {
+            dir.fail("ending a move", e);
+        }
     }
 
     /** Whether nothing shows that a broker has used the directory before. */

@@ -41,6 +41,7 @@ final class LogDeletion {
     private record Request(
             TopicPartition partition,
             LogDir dir,
+            String name,
             @Nullable StrayNote note,
             String newName,
             long deleteDelayMs,
@@ -60,10 +61,30 @@ final class LogDeletion {
             long deleteDelayMs,
             Consumer<@Nullable Throwable> done) {
         dir.forget(partition);
+        enqueue(partition, dir, PartitionDirectory.nameOf(partition), note, deleteDelayMs, done);
+    }
+
+    /** Like {@link #delete}, for the copy of a move, which no reader has open. */
+    void deleteFuture(
+            TopicPartition partition,
+            LogDir dir,
+            String future,
+            @Nullable StrayNote note,
+            Consumer<@Nullable Throwable> done) {
+        enqueue(partition, dir, future, note, 0, done);
+    }
+
+    private void enqueue(
+            TopicPartition partition,
+            LogDir dir,
+            String name,
+            @Nullable StrayNote note,
+            long deleteDelayMs,
+            Consumer<@Nullable Throwable> done) {
         String newName = note == null
                 ? PartitionDirectory.deletedName(partition, services.random())
                 : PartitionDirectory.strayName(partition, services.random());
-        queue.add(new Request(partition, dir, note, newName, deleteDelayMs, done));
+        queue.add(new Request(partition, dir, name, note, newName, deleteDelayMs, done));
         startTask();
     }
 
@@ -88,16 +109,12 @@ final class LogDeletion {
                 if (error == null && request.note() != null) {
                     LOG.warn(
                             "{} in {} is set aside as {}: {}. See moldau log strays",
-                            request.partition(),
+                            request.name(),
                             dir,
                             request.newName(),
                             request.note().reason());
                 } else if (error == null) {
-                    LOG.info(
-                            "{} in {} is deleted, its files in {} ms",
-                            request.partition(),
-                            dir,
-                            request.deleteDelayMs());
+                    LOG.info("{} in {} is deleted, its files in {} ms", request.name(), dir, request.deleteDelayMs());
                     loop.schedule(request.deleteDelayMs(), () -> deleteFiles(dir, request.newName()));
                 }
                 request.done().accept(error);
@@ -109,7 +126,10 @@ final class LogDeletion {
     private static int rename(LogDir dir, List<Request> batch) throws IOException {
         Disk disk = dir.disk();
         for (Request request : batch) {
-            disk.rename(PartitionDirectory.nameOf(request.partition()), request.newName());
+            // A move may end before it has created its future directory.
+            if (PartitionDirectory.parseFuture(request.name()) == null || disk.exists(request.name())) {
+                disk.rename(request.name(), request.newName());
+            }
         }
         disk.syncDirectory("");
         dir.writeAll();
@@ -125,7 +145,9 @@ final class LogDeletion {
         services.background()
                 .run(
                         () -> {
-                            DirectoryRun.deleteTree(dir.disk(), directory);
+                            if (dir.disk().exists(directory)) {
+                                DirectoryRun.deleteTree(dir.disk(), directory);
+                            }
                             return directory;
                         },
                         loop,

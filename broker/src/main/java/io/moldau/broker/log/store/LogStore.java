@@ -6,8 +6,10 @@ import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.LogServices;
+import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.config.CleanerConfig;
+import io.moldau.config.LogMoveConfig;
 import io.moldau.config.StorageConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -38,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of this broker, by partition: opens the log directories at startup, creates and deletes logs, and runs their
+ * All logs of this broker, by partition: opens the log directories at startup, creates, moves and deletes logs, and runs their
  * periodic tasks. Methods and callbacks run on the store's loop. Each log belongs to the loop of its partition; work
  * that blocks runs in the background.
  */
@@ -67,13 +70,14 @@ public final class LogStore {
 
     private volatile OpeningProgress openingProgress = new OpeningProgress(0, 0);
 
-    /** The creations and deletions of each partition run one after the other. */
+    /** The creations, deletions and requests to move of each partition run one after the other. */
     private final PartitionQueues queues = new PartitionQueues();
 
     private final LogPlacement placement = new LogPlacement(runs);
     private MissingDirectories missing = MissingDirectories.NONE;
     private final LogCreation creation;
     private final LogDeletion deletion;
+    private final StoreMoves moves;
     private final PeriodicTasks periodicTasks;
     private final StoreCleaner cleaner;
 
@@ -99,6 +103,7 @@ public final class LogStore {
         this.onFailure = failure -> loop.execute(() -> onFailure.accept(failure));
         this.creation = new LogCreation(services.background(), loop);
         this.deletion = new LogDeletion(services, loop);
+        this.moves = new StoreMoves(services, clock, loop, this::loopOf, placement, deletion);
         this.periodicTasks = new PeriodicTasks(this, config, clock, loop, services.background());
         this.cleaner = new StoreCleaner(this, config.cleaner(), clock, loop, services.heapBytes());
     }
@@ -135,19 +140,63 @@ public final class LogStore {
                 logs.put(log.partition(), log);
                 placement.added(log.dir());
             });
-            Gather.each(loop, opening.duplicates(), this::setDuplicateAside, (List<Boolean> all) -> {
-                if (report != null) {
-                    periodicTasks.start();
-                    cleaner.start();
-                }
-                done.accept(report, error);
-            });
+            Gather.<Log, Boolean>each(
+                    loop,
+                    opening.duplicates(),
+                    (log, gone) -> dropDuplicate(log, opening, gone),
+                    all -> removeMarkers(opening, () -> {
+                        if (report != null) {
+                            continueMoves(opening);
+                            periodicTasks.start();
+                            cleaner.start();
+                        }
+                        done.accept(report, error);
+                    }));
         });
     }
 
-    private void setDuplicateAside(Log log, Consumer<Boolean> done) {
+    /** Only the two logs of one move, of which the one in use has all records, prove that the other is obsolete. */
+    private void dropDuplicate(Log log, StoreOpening opening, Consumer<Boolean> done) {
         Log used = Objects.requireNonNull(logs.get(log.partition()));
-        dispose(log, Disposal.setAside("the partition has a later log in " + used.dir()), error -> done.accept(true));
+        boolean isObsolete = opening.isMarked(log) != opening.isMarked(used) && InterruptedMoves.covers(used, log);
+        dispose(
+                log,
+                isObsolete ? Disposal.DELETE : Disposal.setAside("the partition has a later log in " + used.dir()),
+                error -> done.accept(true));
+    }
+
+    private void removeMarkers(StoreOpening opening, Runnable done) {
+        if (opening.runs().stream().allMatch(run -> run.moves().marked().isEmpty())) {
+            done.run();
+        } else {
+            Set<TopicPartition> undecided = Set.copyOf(unopened.keySet());
+            forEachDirectory(run -> run.removeMarkers(undecided), done);
+        }
+    }
+
+    /** Continues each move whose future directory is there, and repeats one whose new log a crash has left shorter. */
+    private void continueMoves(StoreOpening opening) {
+        for (InterruptedMoves.Future future : opening.futures()) {
+            TopicPartition partition = future.partition();
+            Log log = logs.get(partition);
+            String doubt = future.doubt(log);
+            if (!future.dir().isOnline() || (log != null && !log.dir().isOnline())) {
+                continue;
+            }
+            if (log != null && doubt == null && log.dir() != future.dir() && !moves.has(partition)) {
+                moves.start(log, future.dir(), future.name(), opened -> {});
+            } else {
+                StrayNote note =
+                        doubt == null || future.isEmpty() ? null : note(partition, 0, true, Disposal.setAside(doubt));
+                deletion.deleteFuture(partition, future.dir(), future.name(), note, error -> {});
+            }
+        }
+        for (Log dropped : opening.duplicates()) {
+            Log used = Objects.requireNonNull(logs.get(dropped.partition()));
+            if (opening.isMarked(used)) {
+                move(used.partition(), dropped.dir().name(), error -> {});
+            }
+        }
     }
 
     /** The progress of {@link #open}; from any thread. */
@@ -161,15 +210,17 @@ public final class LogStore {
         return logs.get(partition);
     }
 
-    /** Whether the store has the files of a partition in this directory, or is creating or deleting its log. */
-    boolean mayOwn(TopicPartition partition, LogDir dir) {
+    /** Whether a directory of a partition belongs to its log or its move, or the store is creating or deleting the log. */
+    boolean mayOwn(TopicPartition partition, LogDir dir, String name) {
         Log log = logs.get(partition);
-        return dir == (log == null ? unopened.get(partition) : log.dir()) || queues.isBusy(partition);
+        return (dir == (log == null ? unopened.get(partition) : log.dir()) && PartitionDirectory.parse(name) != null)
+                || queues.isBusy(partition)
+                || moves.owns(partition, dir, name);
     }
 
-    /** Grows whenever the creation or deletion of a log ends. */
+    /** Grows whenever the creation or deletion of a log ends, and whenever a move begins or ends. */
     long version() {
-        return queues.finishedTasks();
+        return queues.finishedTasks() + moves.version();
     }
 
     /** What the cleaner did last. Any thread. */
@@ -190,7 +241,7 @@ public final class LogStore {
     }
 
     /**
-     * Creates the log of a partition, or finds it if there is one, in the online directory with the fewest logs.
+     * Creates the log of a partition, or finds it if there is one; {@link LogPlacement} chooses the directory.
      *
      * @param replica what the controller knows of the replica. Unless it is new, no log is created while a directory is
      *     offline that may hold the existing one: followers would truncate their logs to match an empty leader
@@ -210,9 +261,9 @@ public final class LogStore {
                 return;
             }
             String refusal = refusal(partition, replica);
-            LogDir dir = refusal == null ? placement.place() : null;
+            LogDir dir = refusal == null ? placement.place(partition) : null;
             if (dir == null) {
-                String why = refusal == null ? "no log directory is online" : refusal;
+                String why = refusal == null ? "every log directory is offline or cordoned" : refusal;
                 LOG.error("cannot create the log of {}: {}", partition, why);
                 finish(partition, done, null, new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, why));
                 return;
@@ -229,6 +280,64 @@ public final class LogStore {
                 finish(partition, done, log, error);
             });
         });
+    }
+
+    /**
+     * Moves the log of a partition to a log directory, in place of the move that is under way. If the log is there
+     * already, that only cancels the move; without a log, the next one is created there.
+     *
+     * @param directory as in {@link LogDir#name()}
+     * @param done receives Kafka's answer: NONE when the future directory is durable or no move is needed,
+     *     REPLICA_NOT_AVAILABLE without a log, or why the request is refused
+     */
+    public void move(TopicPartition partition, String directory, Consumer<ErrorCode> done) {
+        loop.assertOnLoop();
+        LogDir target = directories().stream()
+                .filter(dir -> dir.name().equals(directory))
+                .findFirst()
+                .orElse(null);
+        if (!PartitionDirectory.hasFutureName(partition)) {
+            done.accept(ErrorCode.INVALID_TOPIC_EXCEPTION);
+        } else if (target == null) {
+            done.accept(ErrorCode.LOG_DIR_NOT_FOUND);
+        } else {
+            queues.enqueue(
+                    partition,
+                    () -> move(partition, target, error -> {
+                        queues.finished(partition);
+                        done.accept(error);
+                    }));
+        }
+    }
+
+    private void move(TopicPartition partition, LogDir target, Consumer<ErrorCode> done) {
+        Log log = logs.get(partition);
+        if (!target.isOnline()
+                || (log == null ? unopened.containsKey(partition) : !log.dir().isOnline())) {
+            done.accept(ErrorCode.KAFKA_STORAGE_ERROR);
+        } else if (placement.isCordoned(target) && (log == null || log.dir() != target)) {
+            done.accept(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+        } else if (log == null) {
+            placement.prefer(partition, target);
+            done.accept(ErrorCode.REPLICA_NOT_AVAILABLE);
+        } else if (moves.leadsTo(partition, target)) {
+            done.accept(ErrorCode.NONE);
+        } else if (moves.has(partition)) {
+            // The log may have switched by then.
+            moves.cancel(partition, "a request has named " + target, () -> move(partition, target, done));
+        } else if (log.dir() == target) {
+            done.accept(ErrorCode.NONE);
+        } else if (LogDir.firstFailure(directories()) != null) {
+            // The directory that is offline may have a future directory of the partition: Kafka does not start with
+            // two.
+            done.accept(ErrorCode.KAFKA_STORAGE_ERROR);
+        } else {
+            moves.start(
+                    log,
+                    target,
+                    PartitionDirectory.futureName(partition, services.random()),
+                    opened -> done.accept(opened ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR));
+        }
     }
 
     /** Whether a log that the store lacks may be in a directory that is offline, unmounted or no longer listed. */
@@ -273,33 +382,36 @@ public final class LogStore {
      */
     public void delete(TopicPartition partition, Disposal disposal, Consumer<@Nullable Throwable> done) {
         loop.assertOnLoop();
-        queues.enqueue(partition, () -> {
-            Log log = logs.get(partition);
-            LogDir dir = log == null ? unopened.get(partition) : log.dir();
-            LogDirFailure offline = dir == null ? failureAtStart : dir.failure();
-            if (dir == null || offline != null) {
-                // The log stays with its files in the failed directory; both are deleted once that is back.
-                queues.finished(partition);
-                done.accept(
-                        offline == null ? null : new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, offline.message()));
-                return;
+        queues.enqueue(
+                partition,
+                () -> moves.cancel(partition, "the replica is removed", () -> deleteNow(partition, disposal, done)));
+    }
+
+    private void deleteNow(TopicPartition partition, Disposal disposal, Consumer<@Nullable Throwable> done) {
+        Log log = logs.get(partition);
+        LogDir dir = log == null ? unopened.get(partition) : log.dir();
+        LogDirFailure offline = dir == null ? failureAtStart : dir.failure();
+        if (dir == null || offline != null) {
+            // The log stays with its files in the failed directory; both are deleted once that is back.
+            queues.finished(partition);
+            done.accept(offline == null ? null : new ApiException(ErrorCode.KAFKA_STORAGE_ERROR, offline.message()));
+            return;
+        }
+        logs.remove(partition);
+        unopened.remove(partition);
+        Consumer<@Nullable Throwable> deleted = error -> {
+            if (log != null && error instanceof IOException) {
+                logs.put(partition, log);
             }
-            logs.remove(partition);
-            unopened.remove(partition);
-            Consumer<@Nullable Throwable> deleted = error -> {
-                if (log != null && error instanceof IOException) {
-                    logs.put(partition, log);
-                }
-                queues.finished(partition);
-                done.accept(error);
-            };
-            if (log == null) {
-                deletion.delete(partition, dir, note(partition, 0, true, disposal), 0, deleted);
-                return;
-            }
-            placement.removed(dir);
-            dispose(log, disposal, deleted);
-        });
+            queues.finished(partition);
+            done.accept(error);
+        };
+        if (log == null) {
+            deletion.delete(partition, dir, note(partition, 0, true, disposal), 0, deleted);
+            return;
+        }
+        placement.removed(dir);
+        dispose(log, disposal, deleted);
     }
 
     private void dispose(Log log, Disposal disposal, Consumer<@Nullable Throwable> done) {
@@ -396,6 +508,12 @@ public final class LogStore {
         cleaner.configure(changed);
     }
 
+    /** Applies the cordon to new logs and moves, and the rate to the moves that are under way. */
+    public void configure(LogMoveConfig changed) {
+        placement.cordon(changed::isCordoned);
+        moves.configure(changed);
+    }
+
     /**
      * Records on disk that the logs here may differ from what the controller assumes, as after a crash of the machine.
      *
@@ -424,8 +542,16 @@ public final class LogStore {
         loop.assertOnLoop();
         periodicTasks.stop();
         cleaner.stop();
+        moves.suspend(() -> closeLogs(done));
+    }
+
+    private void closeLogs(Runnable done) {
+        List<String> drained = directories().stream()
+                .filter(dir -> placement.isDrained(dir) && !unopened.containsValue(dir))
+                .map(LogDir::name)
+                .toList();
         Consumer<DirectoryRun> end = run -> {
-            missing.end(run.dir());
+            missing.end(run.dir(), drained);
             run.end();
         };
         new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(end, done)).run();

@@ -48,7 +48,7 @@ final class MissingDirectories {
         List<String> configured = disks.stream().map(Disk::name).toList();
         Set<String> missing = DirectoriesFile.absent(files.values(), configured);
         var found = new MissingDirectories(configured, List.copyOf(missing));
-        claimed.forEach(dir -> found.write(dir, found.missing, files.get(dir)));
+        claimed.forEach(dir -> found.write(dir, found.missing, List.of(), files.get(dir)));
         if (!missing.isEmpty()) {
             LOG.warn("log.dirs no longer lists {}: the replicas of this broker may lack records", missing);
         }
@@ -64,9 +64,9 @@ final class MissingDirectories {
         }
     }
 
-    private void write(LogDir dir, List<String> remembered, @Nullable DirectoriesFile before) {
+    private void write(LogDir dir, List<String> remembered, List<String> drained, @Nullable DirectoriesFile before) {
         List<String> others = Stream.concat(configured.stream(), remembered.stream())
-                .filter(name -> !name.equals(dir.name()))
+                .filter(name -> !name.equals(dir.name()) && !drained.contains(name))
                 .toList();
         var file = new DirectoriesFile(dir.name(), others);
         try {
@@ -96,10 +96,14 @@ final class MissingDirectories {
                 .formatted(String.join(", ", missing), DirectoriesFile.NAME);
     }
 
-    /** Forgets the missing directories at a clean stop, unless a log may be in one of them. Blocks. */
-    void end(LogDir dir) {
-        if (!missing.isEmpty() && !lacksLogs && dir.isOnline()) {
-            write(dir, List.of(), null);
+    /**
+     * Forgets the missing directories at a clean stop, unless a log may be in one of them. Blocks.
+     *
+     * @param drained the directories that have no log and take none: {@code log.dirs} may go without them
+     */
+    void end(LogDir dir, List<String> drained) {
+        if ((!drained.isEmpty() || (!missing.isEmpty() && !lacksLogs)) && dir.isOnline()) {
+            write(dir, lacksLogs ? missing : List.of(), drained, null);
         }
     }
 }

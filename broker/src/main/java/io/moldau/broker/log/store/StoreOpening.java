@@ -16,6 +16,7 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -131,7 +133,7 @@ final class StoreOpening {
                 for (int thread = 0; thread < threadsPerDirectory; thread++) {
                     openNext(run, waiting, new LogLoader(), () -> {
                         endJob(job);
-                        done.accept(report(), null);
+                        checkMarkedLogs(() -> done.accept(report(), null));
                     });
                 }
             }
@@ -259,7 +261,64 @@ final class StoreOpening {
         return loader.open(context, topicConfig.apply(partition), run.endOfLastRun());
     }
 
-    /** A log that was created again while its first directory was away exists twice once that directory is back. */
+    /**
+     * A marked log of which neither the future directory nor the new log was found may have continued in a directory
+     * that is away, and then lacks its last records.
+     */
+    private void checkMarkedLogs(Runnable done) {
+        List<Log> doubtful = runs.stream()
+                .flatMap(run -> run.moves().marked().stream().map(logs::get))
+                .filter(log -> log != null && isMarked(log) && !hasCopy(log.partition()))
+                .toList();
+        Gather.each(loop, doubtful, this::doubt, (List<Boolean> all) -> done.run());
+    }
+
+    private boolean hasCopy(TopicPartition partition) {
+        return duplicates.stream().anyMatch(log -> log.partition().equals(partition))
+                || futures().stream().anyMatch(future -> future.partition().equals(partition));
+    }
+
+    private void doubt(Log log, Consumer<Boolean> done) {
+        TopicPartition partition = log.partition();
+        if (unusable.isEmpty()
+                && runs.stream().allMatch(run -> run.dir().isOnline())
+                && !unopened.containsKey(partition)) {
+            LOG.warn(
+                    "{} in {} was moving to a directory that is gone: it may lack its last records",
+                    partition,
+                    log.dir());
+            Callable<Boolean> marking = () -> {
+                runs.forEach(DirectoryRun::markLostWrites);
+                return true;
+            };
+            services.background().run(marking, loop, (marked, error) -> done.accept(true));
+            return;
+        }
+        LOG.error(
+                "{} in {} is not served: it may have moved to a directory that cannot be read. Repair that one, or"
+                        + " remove it from log.dirs, and restart",
+                partition,
+                log.dir());
+        logs.remove(partition);
+        unopened.putIfAbsent(partition, log.dir());
+        loopOf.apply(partition).execute(() -> log.close(() -> done.accept(true)));
+    }
+
+    /** Whether a move was about to switch away from this log, or has done so. */
+    boolean isMarked(Log log) {
+        return runs.stream()
+                .anyMatch(run -> run.dir() == log.dir() && run.moves().marked().contains(log.partition()));
+    }
+
+    /** The future directories of moves that an earlier run has begun. */
+    List<InterruptedMoves.Future> futures() {
+        return runs.stream().flatMap(run -> run.moves().futures().stream()).toList();
+    }
+
+    /**
+     * A log exists twice after a crash in the switch of a move, and if it was created again while its first directory
+     * was away.
+     */
     private void register(Log log) {
         Log other = logs.putIfAbsent(log.partition(), log);
         if (other != null && isLater(log, other)) {
@@ -271,8 +330,12 @@ final class StoreOpening {
     }
 
     /** By records, not by the times of files: an empty log may have been created last, and a copy has a new time. */
-    private static boolean isLater(Log log, Log other) {
-        if (log.endOffset() == 0 || other.endOffset() == 0) {
+    private boolean isLater(Log log, Log other) {
+        if (isMarked(log) != isMarked(other)
+                && InterruptedMoves.covers(log, other)
+                && InterruptedMoves.covers(other, log)) {
+            return isMarked(other);
+        } else if (log.endOffset() == 0 || other.endOffset() == 0) {
             return log.endOffset() > other.endOffset();
         } else if (log.topicId() != null
                 && other.topicId() != null

@@ -30,7 +30,7 @@ public final class StrayFiles {
     /** Changes within this time may leave a directory with the same time of modification. */
     private static final long TIMESTAMP_RESOLUTION_MS = 1_000;
 
-    /** @param partition null if no log has such a name */
+    /** @param partition null if no log and no copy of a move has such a name */
     private record Candidate(String name, @Nullable TopicPartition partition) {}
 
     private record Listing(long modifiedMs, long listedMs, List<String> names, List<Candidate> candidates) {}
@@ -81,7 +81,7 @@ public final class StrayFiles {
 
     private Stream<StrayFile> straysIn(LogDir dir, Listing listing) {
         return listing.candidates().stream()
-                .filter(each -> each.partition() == null || !store.mayOwn(each.partition(), dir))
+                .filter(each -> each.partition() == null || !store.mayOwn(each.partition(), dir, each.name()))
                 .map(each -> new StrayFile(dir.name(), each.name()));
     }
 
@@ -111,10 +111,15 @@ public final class StrayFiles {
             return new Listing(modifiedMs, nowMs, before.names(), before.candidates());
         }
         List<Candidate> candidates = names.stream()
-                .map(name -> new Candidate(name, PartitionDirectory.parse(name)))
+                .map(name -> new Candidate(name, partitionOf(name)))
                 .filter(each -> each.partition() != null
                         || NEVER_IN_USE.matcher(each.name()).matches())
                 .toList();
         return new Listing(modifiedMs, nowMs, names, candidates);
+    }
+
+    private static @Nullable TopicPartition partitionOf(String name) {
+        TopicPartition plain = PartitionDirectory.parse(name);
+        return plain != null ? plain : PartitionDirectory.parseFuture(name);
     }
 }

@@ -143,6 +143,7 @@ public final class ApiPermissions {
             case ELECT_LEADERS,
                     DESCRIBE_ELECTION,
                     ALTER_PARTITION_REASSIGNMENTS,
+                    ALTER_REPLICA_LOG_DIRS,
                     UPDATE_FEATURES,
                     ALTER_QUORUM,
                     MIGRATE_METADATA,

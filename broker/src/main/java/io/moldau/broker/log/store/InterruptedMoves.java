@@ -1,0 +1,108 @@
+package io.moldau.broker.log.store;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.MoveMarker;
+import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.log.directory.LogDir;
+import io.moldau.broker.log.directory.PartitionDirectory;
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What moves of an earlier run, Moldau's or Kafka's, have left in one log directory.
+ *
+ * @param marked the logs that have a {@link MoveMarker}, and may have continued in another directory
+ */
+record InterruptedMoves(List<Future> futures, Set<TopicPartition> marked) {
+
+    /**
+     * A future directory.
+     *
+     * @param topicId null if it is unknown
+     * @param isEmpty whether no segment has any byte
+     */
+    record Future(
+            LogDir dir,
+            String name,
+            TopicPartition partition,
+            @Nullable Uuid topicId,
+            boolean isEmpty) {
+
+        /**
+         * Why the directory may have records that the broker has nowhere else, or null if it is a mere copy.
+         *
+         * @param log of the partition; null without one
+         */
+        @Nullable
+        String doubt(@Nullable Log log) {
+            if (log == null) {
+                return "it is the unfinished copy of a move, and the broker has not found or opened the original";
+            }
+            return topicId == null || log.topicId() == null || topicId.equals(log.topicId())
+                    ? null
+                    : "it is the unfinished copy of a move, and the partition's log has another topic id";
+        }
+    }
+
+    /**
+     * Finds them among the names in a log directory, and deletes the markers whose log is gone. Blocks.
+     *
+     * @param names at the top of the log directory
+     */
+    static InterruptedMoves find(LogDir dir, List<String> names) throws IOException {
+        var found = new InterruptedMoves(new ArrayList<>(), new TreeSet<>());
+        Disk disk = dir.disk();
+        for (String name : names) {
+            String directory = MoveMarker.directoryOf(name);
+            TopicPartition marked = directory == null ? null : PartitionDirectory.parse(directory);
+            TopicPartition moving = PartitionDirectory.parseFuture(name);
+            if (moving != null && disk.isDirectory(name)) {
+                found.futures.add(new Future(dir, name, moving, topicId(disk, name), isEmpty(disk, name)));
+            } else if (marked != null && disk.isDirectory(PartitionDirectory.nameOf(marked))) {
+                found.marked.add(marked);
+            } else if (directory != null && !disk.isDirectory(name)) {
+                disk.delete(name);
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable Uuid topicId(Disk disk, String directory) throws IOException {
+        try {
+            return PartitionMetadataFile.read(disk, directory);
+        } catch (MalformedFileException e) {
+            return null;
+        }
+    }
+
+    private static boolean isEmpty(Disk disk, String directory) throws IOException {
+        for (String name : disk.list(directory)) {
+            if (name.endsWith(SegmentFiles.LOG) && disk.size(directory + "/" + name) > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether {@code log} has all records of {@code other}, or has deleted them. Logs of one topic that have an offset
+     * in the same leader epoch agree up to there.
+     */
+    static boolean covers(Log log, Log other) {
+        long last = other.endOffset() - 1;
+        return Objects.equals(log.topicId(), other.topicId())
+                && (last < log.logStartOffset()
+                        || (last < log.endOffset()
+                                && log.epochs().epochFor(last) == other.epochs().epochFor(last)));
+    }
+}
