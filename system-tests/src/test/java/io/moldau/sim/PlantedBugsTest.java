@@ -19,6 +19,7 @@ import io.moldau.sim.plant.ForgetsDirectories;
 import io.moldau.sim.plant.HidesAborted;
 import io.moldau.sim.plant.HidesLostWrites;
 import io.moldau.sim.plant.JoinsBelowEpochStart;
+import io.moldau.sim.plant.MisnumbersMessages;
 import io.moldau.sim.plant.MisstatesLogEnds;
 import io.moldau.sim.plant.MixesOutcomes;
 import io.moldau.sim.plant.ObeysAnyController;
@@ -93,6 +94,11 @@ class PlantedBugsTest {
     @Test
     void reusingSequences() {
         assertFound(ReusesSequences::new, 100);
+    }
+
+    @Test
+    void misnumberingConvertedMessages() {
+        assertFound(3, MisnumbersMessages::new, OldFormatSimulation::new);
     }
 
     @Test

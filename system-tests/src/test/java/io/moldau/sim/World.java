@@ -14,6 +14,7 @@ import io.moldau.sim.check.ReadRules;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimMember;
+import io.moldau.sim.client.SimOldClient;
 import io.moldau.sim.client.SimOperator;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimTransactions;
@@ -251,6 +252,11 @@ public final class World {
     /** Starts a reader that cannot step over a response without records. */
     public SimWeakReader weakReader(TopicPartition partition) {
         return new SimWeakReader(this, newClient(), partition).start();
+    }
+
+    /** Starts a client that writes and reads record formats 0 and 1. */
+    public SimOldClient oldClient(TopicPartition partition) {
+        return new SimOldClient(this, newClient(), partition);
     }
 
     /** Starts a client that commits and fetches the offsets of a group for one partition. */

@@ -21,6 +21,7 @@ public enum Rule {
     NO_FALSE_DAMAGE("a broker considers offsets damaged although no fault has damaged them"),
     RECORDS_IN_ORDER("a consumer skipped records or returned records twice"),
     READ_COMMITTED("a read_committed consumer returned another record than the next committed one"),
+    CONVERTED_UNCHANGED("a client of an old record format got other records than were written"),
     ACKNOWLEDGED_ON_DISK("an acknowledged record that no user has ordered deleted is on no disk"),
     SURVIVORS_SERVED("an acknowledged record is on a replica's disk, but the leader does not have it"),
     HISTORY("the writes and reads of the clients contradict each other"),
