@@ -15,7 +15,8 @@ public record RecordFormats(byte stored, boolean convertsDown, boolean verifiesC
         Settings settings = topic.settings();
         Settings broker = settings.broker();
         // From protocol version 3.0 on, Kafka ignores the topic's format (KIP-724).
-        boolean obeyed = broker.getString("inter.broker.protocol.version").matches("[012]\\..*");
+        String protocol = broker.getString("inter.broker.protocol.version");
+        boolean obeyed = protocol.indexOf('.') == 1 && protocol.charAt(0) < '3';
         return new RecordFormats(
                 obeyed ? formatOf(settings.getString("message.format.version")) : NEWEST,
                 settings.getBoolean("message.downconversion.enable"),
