@@ -29,6 +29,7 @@ import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MissedDeletions;
 import io.moldau.broker.metadata.ProducerIds;
+import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.metrics.ClusterMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ServerMetrics;
@@ -37,6 +38,7 @@ import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ControlConfig;
+import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
@@ -52,6 +54,7 @@ import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -109,13 +112,15 @@ final class ControlPlane implements Part {
                         broker.clusterId(),
                         policy(config.control()),
                         growingTopics(config.topicCreation()),
-                        ports.alarms()),
+                        ports.alarms(),
+                        this::kafkaHasNoId),
                 config.topicCreation().deletable());
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);
         this.controllerChannel = new ControllerChannel(id, listener, dialer, this::answer, controller::suspect);
-        this.isrChanges = new IsrRequests(id, metadata::brokerEpoch, controllerChannel, ports.controllerLoop());
+        this.isrChanges = new IsrRequests(
+                id, metadata::brokerEpoch, metadata::hasTopicIds, controllerChannel, ports.controllerLoop());
         this.forwarder = new Forwarder(id, listener, dialer, metadata);
         TopicWriter writer =
                 config.authorizer().enabled() ? new TopicWriter(ports.store(), broker.loop(), ports.random()) : null;
@@ -127,6 +132,13 @@ final class ControlPlane implements Part {
                 () -> metadata.image().controllerId(),
                 broker.stopping()::get);
         MembershipAlarms.start(ports.store(), broker.loop(), ports.alarms(), known, config.sessionTimeoutMs());
+    }
+
+    /** This broker's own file says so, or the last controller has described the topic without an id. */
+    private boolean kafkaHasNoId(String topic) {
+        TopicMetadata known = broker.image().topic(topic);
+        return !InterBrokerProtocol.of(broker.config().settings()).hasTopicIds()
+                || (known != null && known.id().equals(Uuid.ZERO));
     }
 
     private static LeaderPolicy policy(ControlConfig control) {
@@ -171,7 +183,11 @@ final class ControlPlane implements Part {
 
     /** Allocates this broker's producer ids. */
     ProducerIds.Allocator producerIdBlocks() {
-        return new ProducerIdRequests(broker.id(), broker.metadata()::brokerEpoch, controllerChannel);
+        return new ProducerIdRequests(
+                broker.id(),
+                broker.metadata()::brokerEpoch,
+                controllerChannel,
+                broker.ports().store());
     }
 
     @Override

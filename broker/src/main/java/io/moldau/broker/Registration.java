@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.BrokerRegistrar;
@@ -8,6 +9,7 @@ import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.runtime.Alarm;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,6 +19,8 @@ final class Registration {
 
     /** How long, beyond the session timeout, the registration of another process may take to expire. */
     private static final int GRACE_MS = 2_000;
+
+    private static final String OLD_CONTROLLER = "controller-too-old";
 
     private final int brokerId;
     private final BrokerPorts ports;
@@ -52,6 +56,7 @@ final class Registration {
                 (long) sessionTimeoutMs + GRACE_MS,
                 ports.alarms());
         metadata.listen(image -> {
+            checkController(image.controllerId());
             if (image.isLive(brokerId)) {
                 live.complete(null);
                 if (lostWrites) {
@@ -69,6 +74,19 @@ final class Registration {
             membership.join(registrar, control.controller(), registered -> onRegistered(registered, control));
         });
         return live;
+    }
+
+    /** Only a registered broker learns the controller's protocol. One that serves clients already keeps running. */
+    private void checkController(int controllerId) {
+        if (!metadata.isControllerTooOld()) {
+            ports.alarms().clear(OLD_CONTROLLER);
+            return;
+        }
+        String problem = "the controller, broker %d, runs with an %s below %s"
+                .formatted(controllerId, InterBrokerProtocol.KEY, InterBrokerProtocol.LOWEST);
+        if (!live.completeExceptionally(new StartupException(problem + ". " + InterBrokerProtocol.REMEDY))) {
+            ports.alarms().raise(OLD_CONTROLLER, Alarm.Level.WARNING, problem, InterBrokerProtocol.REMEDY + ".");
+        }
     }
 
     private void onRegistered(Outcome<BrokerRegistration> registered, ControlPlane control) {

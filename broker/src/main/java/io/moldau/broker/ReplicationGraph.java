@@ -102,7 +102,8 @@ final class ReplicationGraph implements Part {
                 quotas.followers(),
                 // A controller in this process may detect the failure before the leader's session expires.
                 leader -> control().controller().suspect(leader),
-                metrics);
+                metrics,
+                broker.metadata()::hasTopicIds);
         return new LeaderFetchers(fetching, loop, ports.partitionLoops().indexOf(loop));
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.membership.BrokerIds;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
@@ -43,6 +44,13 @@ final class Startup {
     }
 
     static CompletableFuture<Broker> run(BrokerConfig config, BrokerPorts ports, Consumer<Broker> created) {
+        if (!InterBrokerProtocol.of(config.settings()).isSupported()) {
+            return CompletableFuture.failedFuture(new StartupException("%s=%s is too old. %s"
+                    .formatted(
+                            InterBrokerProtocol.KEY,
+                            config.settings().getString(InterBrokerProtocol.KEY),
+                            InterBrokerProtocol.REMEDY)));
+        }
         return CompletableFuture.completedFuture(Optional.<QuorumGraph>empty())
                 .thenComposeAsync(
                         none -> config.quorum().enabled()
@@ -147,17 +155,19 @@ final class Startup {
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
                 .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
-                        .thenApply(security -> {
+                        .thenCompose(security -> {
                             BrokerContext context = BrokerContext.of(
                                     brokerId,
                                     clusterId,
                                     configs,
                                     ports,
                                     security.listeners().interBroker());
-                            Broker broker =
-                                    new Broker(context, security, feed, store, storeMetrics, membership, quorum);
-                            created.accept(broker);
-                            return broker;
+                            return Neighbours.check(context).thenApply(supported -> {
+                                Broker broker =
+                                        new Broker(context, security, feed, store, storeMetrics, membership, quorum);
+                                created.accept(broker);
+                                return broker;
+                            });
                         }));
     }
 

@@ -9,15 +9,7 @@ public enum BrokerKind {
     KAFKA(true) {
         @Override
         public JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
-            List<String> options = new ArrayList<>(jvmOptions);
-            options.add(Log4j.option(directory));
-            return JavaProcess.start(
-                    host,
-                    "Kafka",
-                    directory.resolve(OUTPUT),
-                    options,
-                    ClassPaths.kafka(),
-                    List.of("kafka.Kafka", settings.toString()));
+            return launchKafka(host, directory, settings, jvmOptions, ClassPaths.kafka());
         }
     },
     MOLDAU(false) {
@@ -47,6 +39,19 @@ public enum BrokerKind {
 
     /** Starts a broker, with its output in {@code directory}, and does not wait for it. */
     public abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
+
+    static JavaProcess launchKafka(
+            Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {
+        List<String> options = new ArrayList<>(jvmOptions);
+        options.add(Log4j.option(directory));
+        return JavaProcess.start(
+                host,
+                "Kafka",
+                directory.resolve(OUTPUT),
+                options,
+                classPath,
+                List.of("kafka.Kafka", settings.toString()));
+    }
 
     static JavaProcess launchMoldau(
             Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {

@@ -35,6 +35,7 @@ public final class BrokerProcess implements AutoCloseable {
     private @Nullable ZooKeeperProcess zooKeeper;
     private @Nullable JavaProcess process;
     private @Nullable Path release;
+    private @Nullable String kafkaRelease;
 
     /**
      * Describes a broker without starting it.
@@ -97,6 +98,12 @@ public final class BrokerProcess implements AutoCloseable {
         return this;
     }
 
+    /** If this is a Kafka broker, the next starts run another release than 3.9.2. */
+    public BrokerProcess withKafka(String version) {
+        kafkaRelease = kind == BrokerKind.KAFKA ? version : null;
+        return this;
+    }
+
     /** Gives the broker the threads and JVM options of its own start script, and a heap of 1 GiB: for benchmarks. */
     public BrokerProcess asInProduction() {
         settings.remove("num.network.threads");
@@ -153,6 +160,11 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Starts a process on the present data, and does not wait for it. */
     public JavaProcess launch() {
+        if (kafkaRelease != null) {
+            process = BrokerKind.launchKafka(
+                    host, directory, writeSettings(), jvmOptions, ClassPaths.kafka(kafkaRelease));
+            return process;
+        }
         process = release == null
                 ? kind.launch(host, directory, writeSettings(), jvmOptions)
                 : BrokerKind.launchMoldau(host, directory, writeSettings(), jvmOptions, release.toString());

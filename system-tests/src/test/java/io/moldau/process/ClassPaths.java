@@ -34,6 +34,28 @@ public final class ClassPaths {
         return oracle("kafka-3.9.2");
     }
 
+    /** The broker of one release: 3.9.2, 2.8.2 or 2.7.2. */
+    static String kafka(String release) {
+        return release.equals("3.9.2") ? kafka() : withLibraries("kafka-" + release, "(kafka|connect)[-_].*");
+    }
+
+    /** The ZooKeeper server of an older release: 3.4.14 or 3.3.6. */
+    static String zooKeeper(String release) {
+        return withLibraries("zookeeper-" + release, "(kafka|connect|zookeeper|netty|reload4j)[-_].*");
+    }
+
+    /** A directory of the oracle with the jars of Kafka 3.9.2, except those whose names match. */
+    private static String withLibraries(String name, String except) {
+        try (Stream<Path> jars = Files.list(oracleDirectory("kafka-3.9.2"))) {
+            return jars.filter(jar -> !String.valueOf(jar.getFileName()).matches(except))
+                    .map(Path::toString)
+                    .sorted()
+                    .collect(Collectors.joining(File.pathSeparator, oracle(name) + File.pathSeparator, ""));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Kafka 3.9.2 together with this module's test classes: for programs on its libraries. */
     public static String kafkaWithTests() {
         return kafka() + File.pathSeparator + testClasses();

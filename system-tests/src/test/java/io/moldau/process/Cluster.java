@@ -45,6 +45,18 @@ public final class Cluster implements AutoCloseable {
                 store == StoreKind.ZOOKEEPER ? ZooKeeperProcess.start(hosts.apply(HostNetwork.HERE), directory) : null;
     }
 
+    private Cluster(String zooKeeperRelease, String name) {
+        this.directory = BrokerFixture.freshDirectory(name);
+        this.hosts = id -> Host.LOCAL;
+        this.defaults = broker -> {};
+        this.zooKeeper = ZooKeeperProcess.startRelease(zooKeeperRelease, directory);
+    }
+
+    /** Starts an older release of ZooKeeper, and no broker yet. */
+    public static Cluster onZooKeeper(String release, String name) {
+        return new Cluster(release, name);
+    }
+
     /** Both stores, or the one in the property {@code moldau.store}; Kafka's brokers have ZooKeeper only. */
     public static Stream<Named<StoreKind>> stores() {
         String only = BrokerKind.underTest() == BrokerKind.KAFKA ? "zookeeper" : System.getProperty("moldau.store");

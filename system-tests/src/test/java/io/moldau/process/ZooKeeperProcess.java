@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A stand-alone ZooKeeper, the one Apache Kafka 3.9.2 ships, in a process of its own. */
+/** A stand-alone ZooKeeper, the one Apache Kafka 3.9.2 ships or an older one, in a process of its own. */
 public final class ZooKeeperProcess implements AutoCloseable {
 
     private final int port = Ports.free();
@@ -19,9 +19,12 @@ public final class ZooKeeperProcess implements AutoCloseable {
     private final Path directory;
     private final String moreSettings;
     private final List<String> jvmOptions;
+    private final String classPath;
     private JavaProcess process;
 
-    private ZooKeeperProcess(Host host, Path directory, String moreSettings, List<String> jvmOptions) {
+    private ZooKeeperProcess(
+            Host host, Path directory, String moreSettings, List<String> jvmOptions, String classPath) {
+        this.classPath = classPath;
         this.moreSettings = moreSettings;
         this.jvmOptions = jvmOptions;
         this.host = host;
@@ -55,7 +58,7 @@ public final class ZooKeeperProcess implements AutoCloseable {
                 directory.resolve("zookeeper.out"),
                 Stream.concat(Stream.of("-Xmx128m", Log4j.option(directory)), jvmOptions.stream())
                         .toList(),
-                ClassPaths.kafka(),
+                classPath,
                 List.of("org.apache.zookeeper.server.quorum.QuorumPeerMain", settings.toString()));
     }
 
@@ -66,12 +69,18 @@ public final class ZooKeeperProcess implements AutoCloseable {
 
     /** Starts ZooKeeper with more lines of settings, and more options for its JVM. */
     public static ZooKeeperProcess start(Path directory, String moreSettings, String... jvmOptions) {
-        return await(new ZooKeeperProcess(Host.LOCAL, directory, moreSettings, List.of(jvmOptions)));
+        return await(
+                new ZooKeeperProcess(Host.LOCAL, directory, moreSettings, List.of(jvmOptions), ClassPaths.kafka()));
     }
 
     /** Starts ZooKeeper on another host. */
     public static ZooKeeperProcess start(Host host, Path directory) {
-        return await(new ZooKeeperProcess(host, directory, "", List.of()));
+        return await(new ZooKeeperProcess(host, directory, "", List.of(), ClassPaths.kafka()));
+    }
+
+    /** Starts an older release. */
+    static ZooKeeperProcess startRelease(String release, Path directory) {
+        return await(new ZooKeeperProcess(Host.LOCAL, directory, "", List.of(), ClassPaths.zooKeeper(release)));
     }
 
     private static ZooKeeperProcess await(ZooKeeperProcess started) {

@@ -154,6 +154,10 @@ public final class ControllerChannel {
 
             @Override
             public void onFailure(RpcFailure failure) {
+                if (failure.kind() == RpcFailure.Kind.UNSUPPORTED_VERSION && call.ifUnsupported() != null) {
+                    pending.end(Optional.of(call.ifUnsupported()));
+                    return;
+                }
                 LOG.debug("retrying {}: {}", call.api().apiName(), failure);
                 retryLater(pending);
             }

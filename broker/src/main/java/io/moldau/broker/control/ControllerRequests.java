@@ -76,12 +76,20 @@ public final class ControllerRequests {
      * @param respond receives the response on the controller loop, when the request has taken effect
      */
     public void handle(ApiMessage request, Consumer<ApiMessage> respond) {
+        handle(request, request.apiKey().highestVersion(), respond);
+    }
+
+    /** The same for a request that was read in {@code version}; the response has that version's layout. */
+    public void handle(ApiMessage received, int version, Consumer<ApiMessage> respond) {
         loop.run(() -> {
-            queue.add(() -> checkEpoch(request, false, response -> {
-                respond.accept(response);
-                busy = false;
-                loop.execute(this::next); // not a recursion: thousands may wait
-            }));
+            queue.add(() -> {
+                ApiMessage request = OlderLayouts.request(received, version, metadata.image());
+                checkEpoch(request, version, false, response -> {
+                    respond.accept(OlderLayouts.response(request, response, version));
+                    busy = false;
+                    loop.execute(this::next); // not a recursion: thousands may wait
+                });
+            });
             next();
         });
     }
@@ -107,10 +115,10 @@ public final class ControllerRequests {
      *
      * @param synced whether the store was synced for this request: before that, an older epoch may have been read
      */
-    private void checkEpoch(ApiMessage request, boolean synced, Consumer<ApiMessage> respond) {
+    private void checkEpoch(ApiMessage request, int version, boolean synced, Consumer<ApiMessage> respond) {
         int epoch = controllerEpoch(request);
         if (epoch <= storedEpoch) {
-            attempt(request, respond);
+            attempt(request, version, respond);
             return;
         }
         store.read(StorePaths.CONTROLLER_EPOCH, read -> {
@@ -118,29 +126,29 @@ public final class ControllerRequests {
                     node.isEmpty() ? 0 : ControllerEpochNode.decode(node.get().data()));
             if (!stored.isDone()) {
                 LOG.debug("controller epoch {} cannot be checked yet: {}", epoch, stored);
-                loop.schedule(RETRY_MS, () -> checkEpoch(request, false, respond));
+                loop.schedule(RETRY_MS, () -> checkEpoch(request, version, false, respond));
                 return;
             }
             storedEpoch = Math.max(storedEpoch, stored.value());
             if (epoch <= storedEpoch) {
-                attempt(request, respond);
+                attempt(request, version, respond);
             } else if (synced) {
                 LOG.warn("refuses a request with controller epoch {}: the store has epoch {}", epoch, storedEpoch);
                 respond.accept(refusal(request, ErrorCode.STALE_CONTROLLER_EPOCH));
             } else {
-                sync(request, respond);
+                sync(request, version, respond);
             }
         });
     }
 
     /** The ZooKeeper server of this broker may lag behind. A no-op transaction forces it to catch up. */
-    private void sync(ApiMessage request, Consumer<ApiMessage> respond) {
+    private void sync(ApiMessage request, int version, Consumer<ApiMessage> respond) {
         StoreOp nothing = new StoreOp.Check(StorePaths.BROKER_IDS, StoreOp.ANY_VERSION);
         store.commit(List.of(nothing), synced -> {
             if (synced.isDone()) {
-                checkEpoch(request, true, respond);
+                checkEpoch(request, version, true, respond);
             } else {
-                loop.schedule(RETRY_MS, () -> checkEpoch(request, false, respond));
+                loop.schedule(RETRY_MS, () -> checkEpoch(request, version, false, respond));
             }
         });
     }
@@ -157,8 +165,8 @@ public final class ControllerRequests {
     }
 
     /** A request that this broker cannot handle is answered with an error, and the next one is handled. */
-    private void attempt(ApiMessage request, Consumer<ApiMessage> respond) {
-        ContainedLoop.contain(() -> dispatch(request, respond), failure -> {
+    private void attempt(ApiMessage request, int version, Consumer<ApiMessage> respond) {
+        ContainedLoop.contain(() -> dispatch(request, version, respond), failure -> {
             loop.onContained("a controller's " + request.apiKey().apiName(), failure);
             respond.accept(refusal(request, ErrorCode.UNKNOWN_SERVER_ERROR));
         });
@@ -176,9 +184,9 @@ public final class ControllerRequests {
         };
     }
 
-    private void dispatch(ApiMessage request, Consumer<ApiMessage> respond) {
+    private void dispatch(ApiMessage request, int version, Consumer<ApiMessage> respond) {
         if (request instanceof UpdateMetadataRequest update) {
-            update(update, respond);
+            update(update, version, respond);
         } else if (request instanceof LeaderAndIsrRequest leaderAndIsr) {
             lead(leaderAndIsr, respond);
         } else if (request instanceof StopReplicaRequest stop) {
@@ -190,8 +198,8 @@ public final class ControllerRequests {
         }
     }
 
-    private void update(UpdateMetadataRequest request, Consumer<ApiMessage> respond) {
-        UpdateMetadataResponse response = metadata.apply(request);
+    private void update(UpdateMetadataRequest request, int version, Consumer<ApiMessage> respond) {
+        UpdateMetadataResponse response = metadata.apply(request, version);
         if (response.errorCode() == ErrorCode.NONE.code()) {
             replicas.deleteStrays(request, brokerId, () -> respond.accept(response));
         } else {

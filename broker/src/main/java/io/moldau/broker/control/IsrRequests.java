@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class IsrRequests implements IsrChanges {
 
-    /** From this version on requests name topics by id. */
-    private static final int LOWEST_VERSION = 2;
+    /** A later controller may know other versions, so the proposals go into a new request. */
+    private static final AlterPartitionResponse UNSUPPORTED = AlterPartitionResponse.builder()
+            .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+            .build();
 
     private static final long UNKNOWN_BROKER_EPOCH = -1;
 
@@ -53,22 +56,32 @@ public final class IsrRequests implements IsrChanges {
 
     private final int brokerId;
     private final LongSupplier brokerEpoch;
+    private final BooleanSupplier hasTopicIds;
     private final ControllerChannel controller;
     private final Loop loop;
     private Map<Key, PendingProposal> waiting = new LinkedHashMap<>();
     private boolean busy;
 
-    private record Key(Uuid topicId, int partition) {}
+    private record Topic(String name, Uuid id) {}
+
+    private record Key(Topic topic, int partition) {}
 
     private record PendingProposal(IsrProposal proposal, Consumer<IsrResult> callback) {}
 
     /**
      * @param brokerEpoch of this broker's registration; read on the loop
+     * @param hasTopicIds whether the controller sends topic ids; read on the loop
      * @param loop the controller loop
      */
-    public IsrRequests(int brokerId, LongSupplier brokerEpoch, ControllerChannel controller, Loop loop) {
+    public IsrRequests(
+            int brokerId,
+            LongSupplier brokerEpoch,
+            BooleanSupplier hasTopicIds,
+            ControllerChannel controller,
+            Loop loop) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
+        this.hasTopicIds = hasTopicIds;
         this.controller = controller;
         this.loop = loop;
     }
@@ -76,8 +89,9 @@ public final class IsrRequests implements IsrChanges {
     @Override
     public void propose(TopicPartition partition, Uuid topicId, IsrProposal proposal, Consumer<IsrResult> callback) {
         loop.run(() -> {
-            PendingProposal replaced =
-                    waiting.put(new Key(topicId, partition.partition()), new PendingProposal(proposal, callback));
+            PendingProposal replaced = waiting.put(
+                    new Key(new Topic(partition.topic(), topicId), partition.partition()),
+                    new PendingProposal(proposal, callback));
             if (replaced != null) {
                 // A leader waits for its own proposals, so this one belongs to an earlier leader epoch of the same
                 // partition.
@@ -94,23 +108,29 @@ public final class IsrRequests implements IsrChanges {
         busy = true;
         Map<Key, PendingProposal> batch = waiting;
         waiting = new LinkedHashMap<>();
+        boolean byId = hasTopicIds.getAsBoolean()
+                && batch.keySet().stream().noneMatch(key -> key.topic().id().equals(Uuid.ZERO));
+        ApiKey api = ApiKey.ALTER_PARTITION;
         controller.send(
                 new ControllerCall(
-                        ApiKey.ALTER_PARTITION,
-                        LOWEST_VERSION,
-                        ApiKey.ALTER_PARTITION.highestVersion(),
-                        version -> request(batch, version)),
+                        api,
+                        api.lowestVersion(),
+                        byId ? api.highestVersion() : TopicData.TOPIC_ID_SINCE - 1,
+                        version -> request(batch, version),
+                        UNSUPPORTED),
                 ControllerChannel.NO_TIMEOUT,
                 answer -> onAnswer(batch, answer.orElseThrow()));
     }
 
     private AlterPartitionRequest request(Map<Key, PendingProposal> batch, int version) {
-        Map<Uuid, List<AlterPartitionRequest.PartitionData>> topics = new LinkedHashMap<>();
-        batch.forEach((key, pending) -> topics.computeIfAbsent(key.topicId(), id -> new ArrayList<>())
+        Map<Topic, List<AlterPartitionRequest.PartitionData>> topics = new LinkedHashMap<>();
+        batch.forEach((key, pending) -> topics.computeIfAbsent(key.topic(), topic -> new ArrayList<>())
                 .add(partition(key.partition(), pending.proposal(), version)));
         List<TopicData> data = new ArrayList<>(topics.size());
-        topics.forEach((id, partitions) ->
-                data.add(TopicData.builder().topicId(id).partitions(partitions).build()));
+        topics.forEach((topic, partitions) -> data.add(
+                version < TopicData.TOPIC_ID_SINCE
+                        ? new TopicData(topic.name(), Uuid.ZERO, partitions)
+                        : new TopicData("", topic.id(), partitions)));
         return AlterPartitionRequest.builder()
                 .brokerId(brokerId)
                 .brokerEpoch(brokerEpoch.getAsLong())
@@ -136,15 +156,16 @@ public final class IsrRequests implements IsrChanges {
         AlterPartitionResponse response = (AlterPartitionResponse) answer;
         Map<Key, PartitionData> answers = new HashMap<>();
         if (response.errorCode() == ErrorCode.NONE.code()) {
-            response.topics()
-                    .forEach(topic -> topic.partitions()
-                            .forEach(data -> answers.put(new Key(topic.topicId(), data.partitionIndex()), data)));
+            for (AlterPartitionResponse.TopicData topic : response.topics()) {
+                Topic named = new Topic(topic.topicName(), topic.topicId());
+                topic.partitions().forEach(data -> answers.put(new Key(named, data.partitionIndex()), data));
+            }
         } else {
             LOG.debug("the controller refused AlterPartition: {}", ErrorCode.of(response.errorCode()));
         }
         boolean again = false;
         for (Map.Entry<Key, PendingProposal> entry : batch.entrySet()) {
-            if (!tryComplete(entry.getValue(), answers.get(entry.getKey()))) {
+            if (!tryComplete(entry.getValue(), find(answers, entry.getKey()))) {
                 again = true;
                 waiting.putIfAbsent(entry.getKey(), entry.getValue());
             }
@@ -154,6 +175,12 @@ public final class IsrRequests implements IsrChanges {
         } else {
             finishRequest();
         }
+    }
+
+    /** A response has either the id or the name of a topic. */
+    private static @Nullable PartitionData find(Map<Key, PartitionData> answers, Key key) {
+        PartitionData byId = answers.get(new Key(new Topic("", key.topic().id()), key.partition()));
+        return byId != null ? byId : answers.get(new Key(new Topic(key.topic().name(), Uuid.ZERO), key.partition()));
     }
 
     private void finishRequest() {

@@ -1,8 +1,10 @@
 package io.moldau.broker.control;
 
 import io.moldau.broker.metadata.ProducerIds;
+import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.ProducerIdBlock;
+import io.moldau.controller.store.ProducerIdBlocks;
 import io.moldau.controller.store.StoreError;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.AllocateProducerIdsRequest;
@@ -11,21 +13,31 @@ import io.moldau.protocol.message.ApiMessage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Requests blocks of producer ids for this broker from the controller. On the controller loop. */
+/**
+ * Requests blocks of producer ids for this broker from the controller. A controller before Kafka 3.0 allocates none;
+ * beside it, each broker takes its blocks from the store. On the controller loop.
+ */
 public final class ProducerIdRequests implements ProducerIds.Allocator {
 
     /** After this long without a controller, waiting producers get a retriable error. */
     private static final long TIMEOUT_MS = 5_000;
 
+    private static final AllocateProducerIdsResponse UNSUPPORTED = AllocateProducerIdsResponse.builder()
+            .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+            .build();
+
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final ControllerChannel controller;
+    private final ProducerIdBlocks stored;
 
     /** @param brokerEpoch of this broker's registration; read on the loop */
-    public ProducerIdRequests(int brokerId, LongSupplier brokerEpoch, ControllerChannel controller) {
+    public ProducerIdRequests(
+            int brokerId, LongSupplier brokerEpoch, ControllerChannel controller, MetadataStore store) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.controller = controller;
+        this.stored = new ProducerIdBlocks(store);
     }
 
     @Override
@@ -34,11 +46,15 @@ public final class ProducerIdRequests implements ProducerIds.Allocator {
                 .brokerId(brokerId)
                 .brokerEpoch(brokerEpoch.getAsLong())
                 .build();
-        controller.send(
-                ControllerCall.of(request),
-                TIMEOUT_MS,
-                answer -> done.accept(answer.map(ProducerIdRequests::block)
-                        .orElse(Outcome.refused(StoreError.FAILED, "no controller answers"))));
+        controller.send(ControllerCall.of(request).orElse(UNSUPPORTED), TIMEOUT_MS, answer -> {
+            if (answer.isEmpty()) {
+                done.accept(Outcome.refused(StoreError.FAILED, "no controller answers"));
+            } else if (answer.get().equals(UNSUPPORTED)) {
+                stored.allocate(brokerId, done);
+            } else {
+                done.accept(block(answer.get()));
+            }
+        });
     }
 
     private static Outcome<ProducerIdBlock> block(ApiMessage answer) {

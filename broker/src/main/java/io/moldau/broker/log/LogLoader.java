@@ -59,10 +59,14 @@ public final class LogLoader {
 
     /**
      * Creates the partition's directory with an empty log. Nothing is forced to the disk: see {@link LogDurability}.
+     *
+     * @param topicId zero if the controller sends none
      */
     public Log create(LogContext context, Uuid topicId, TopicConfig config) throws IOException {
         context.disk().createDirectory(context.directory());
-        PartitionMetadataFile.writeLazily(context.disk(), context.directory(), topicId);
+        if (!topicId.equals(Uuid.ZERO)) {
+            PartitionMetadataFile.writeLazily(context.disk(), context.directory(), topicId);
+        }
         return open(context, config, LastShutdown.CLEAN);
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.metadata;
 
+import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.LeaderAndIsrRequest;
 import io.moldau.protocol.message.UpdateMetadataRequest;
@@ -39,6 +40,9 @@ public final class MetadataCache {
     /** The number of that controller's latest UpdateMetadata request; 0 if it numbers none, like Kafka's. */
     private long sequence;
 
+    /** The version of the latest UpdateMetadata request, which shows the controller's inter-broker protocol. */
+    private volatile int updateVersion = ApiKey.UPDATE_METADATA.highestVersion();
+
     public MetadataCache(Loop loop) {
         this.loop = loop;
         this.waiters = new ImageWaiters(loop);
@@ -47,6 +51,19 @@ public final class MetadataCache {
     /** The latest image of the cluster. Any thread. */
     public MetadataImage image() {
         return image;
+    }
+
+    /**
+     * Whether the controller sends topic ids. If it does not, other brokers cannot resolve one, whatever versions they
+     * offer. Any thread.
+     */
+    public boolean hasTopicIds() {
+        return updateVersion >= UpdateMetadataTopicState.TOPIC_ID_SINCE;
+    }
+
+    /** Whether the controller's protocol is below {@link io.moldau.config.InterBrokerProtocol#LOWEST}. Any thread. */
+    public boolean isControllerTooOld() {
+        return updateVersion < UpdateMetadataRequest.UpdateMetadataPartitionState.OFFLINE_REPLICAS_SINCE;
     }
 
     /** Notifies {@code listener} of each new image, on the loop. Called before the first request arrives. */
@@ -140,11 +157,17 @@ public final class MetadataCache {
 
     /** Applies a controller's UpdateMetadata request. */
     public UpdateMetadataResponse apply(UpdateMetadataRequest request) {
+        return apply(request, request.apiKey().highestVersion());
+    }
+
+    /** The same for a request that has the latest layout, and was sent in {@code version}. */
+    public UpdateMetadataResponse apply(UpdateMetadataRequest request, int version) {
         ErrorCode error = check(request.controllerEpoch(), request.brokerEpoch());
         if (error == ErrorCode.NONE && request.sequence() != 0 && request.sequence() < sequence) {
             error = ErrorCode.STALE_CONTROLLER_EPOCH;
         } else if (error == ErrorCode.NONE) {
             sequence = request.sequence();
+            updateVersion = version;
             MetadataImage before = image;
             MetadataImage next = complete(before.with(request), request);
             image = next;

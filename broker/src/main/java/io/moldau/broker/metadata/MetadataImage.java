@@ -150,7 +150,7 @@ public record MetadataImage(
                 nextNames = nextNames.minus(after.id());
             } else {
                 nextTopics = nextTopics.plus(after.name(), after);
-                nextNames = nextNames.plus(after.id(), after.name());
+                nextNames = after.id().equals(Uuid.ZERO) ? nextNames : nextNames.plus(after.id(), after.name());
             }
         }
         return new MetadataImage(request.controllerId(), live, nextTopics, nextNames, isComplete);

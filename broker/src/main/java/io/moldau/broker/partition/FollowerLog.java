@@ -107,9 +107,21 @@ public final class FollowerLog {
     void prepare(PartitionState assigned) {
         followedEpoch = assigned.leaderEpoch();
         isAdded = assigned.adding().contains(ports.brokerId());
-        if (log.epochs().latestEpoch() < 0 && log.endOffset() > log.highWatermark()) {
+        if (log.epochs().latestEpoch() < 0) {
+            truncateToHighWatermark();
+        }
+    }
+
+    /**
+     * Removes the records that may not be the leader's, where the two logs cannot be compared.
+     *
+     * @return false if the log has kept them, and is set aside instead
+     */
+    public boolean truncateToHighWatermark() {
+        if (log.endOffset() > log.highWatermark()) {
             truncateTo(log.highWatermark());
         }
+        return log.endOffset() <= log.highWatermark();
     }
 
     /**

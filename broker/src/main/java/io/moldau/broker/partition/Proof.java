@@ -35,17 +35,19 @@ final class Proof {
      *
      * @param log null if it could not be opened
      * @param leaderEpoch the partition's, as the controller states it; negative if it does not
+     * @param hadRole whether the replica has led or followed since this broker started. A log has no id then only under
+     *     a controller that sends none, and has served as the topic's
      */
-    static Disposal ofRemoval(@Nullable Log log, TopicFacts topic, int leaderEpoch) {
+    static Disposal ofRemoval(@Nullable Log log, TopicFacts topic, int leaderEpoch, boolean hadRole) {
         if (log == null) {
             return Disposal.setAside("the controller removed the replica, and its log could not be opened");
         }
         Uuid id = log.topicId();
         if (topic.assignment(log.partition().partition()) == null) {
             return Disposal.setAside("the cluster has no such partition");
-        } else if (id == null || topic.id() == null) {
+        } else if (id == null ? !hadRole : topic.id() == null) {
             return Disposal.setAside("the controller removed the replica, and the id of its topic is unknown");
-        } else if (!id.equals(topic.id())) {
+        } else if (id != null && !id.equals(topic.id())) {
             return ofOtherTopic(log, topic.id());
         } else if (log.config().isUnconfirmed()) {
             return Disposal.setAside("the controller removed the replica " + UNCONFIRMED);

@@ -360,7 +360,7 @@ public final class Replicas {
 
     /** Replaces a replica's log with an empty one. */
     private void replace(AssignedReplica assigned, Supplier<Disposal> disposal, Consumer<ErrorCode> done) {
-        remove(assigned.partition(), UNCHECKED_EPOCH, disposal, removed -> {
+        remove(assigned.partition(), UNCHECKED_EPOCH, hadRole -> disposal.get(), removed -> {
             if (removed == ErrorCode.NONE && !stopped) {
                 create(assigned, done);
             } else {
@@ -458,7 +458,9 @@ public final class Replicas {
         remove(
                 partition,
                 stop.leaderEpoch(),
-                stop.delete() ? () -> Proof.ofRemoval(log, factsOf(partition, topics), stop.leaderEpoch()) : null,
+                stop.delete()
+                        ? hadRole -> Proof.ofRemoval(log, factsOf(partition, topics), stop.leaderEpoch(), hadRole)
+                        : null,
                 done);
     }
 
@@ -494,7 +496,7 @@ public final class Replicas {
      * @param done runs on this loop; receives NONE also if there is no log
      */
     public void setAside(TopicPartition partition, String reason, Consumer<ErrorCode> done) {
-        inTurn(removed -> remove(partition, UNCHECKED_EPOCH, () -> Disposal.setAside(reason), removed), done);
+        inTurn(removed -> remove(partition, UNCHECKED_EPOCH, hadRole -> Disposal.setAside(reason), removed), done);
     }
 
     /**
@@ -547,7 +549,9 @@ public final class Replicas {
             // A new partition: the epochs of the former one may be another topic's.
             shard.remove(hosted(shard, log));
             hosted(shard, log);
-            log.assignTopicId(topicId);
+            if (!topicId.equals(Uuid.ZERO)) {
+                log.assignTopicId(topicId);
+            }
             log.setHighWatermark(log.endOffset());
             loop.execute(() -> done.accept(ErrorCode.NONE));
         });
@@ -574,11 +578,14 @@ public final class Replicas {
     /**
      * Any thread may call.
      *
-     * @param disposal asked on the loop of the log; null if the log stays in use
+     * @param disposal asked on the loop of the log, with whether the replica has had a role; null if the log stays in use
      * @param done runs on this loop
      */
     private void remove(
-            TopicPartition id, int leaderEpoch, @Nullable Supplier<Disposal> disposal, Consumer<ErrorCode> done) {
+            TopicPartition id,
+            int leaderEpoch,
+            @Nullable Function<Boolean, Disposal> disposal,
+            Consumer<ErrorCode> done) {
         PartitionShard shard = partitions.shardOf(id);
         shard.loop().execute(() -> {
             Partition partition = shard.find(id);
@@ -595,7 +602,8 @@ public final class Replicas {
                 if (partition != null) {
                     shard.remove(partition);
                 }
-                Disposal verdict = disposal.get();
+                Disposal verdict =
+                        disposal.apply(partition != null && partition.role().leaderEpoch() >= 0);
                 loop.execute(() -> dispose(id, verdict, done));
             }
         });

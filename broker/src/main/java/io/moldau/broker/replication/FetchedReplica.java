@@ -40,6 +40,11 @@ final class FetchedReplica {
     /** From the leader's last response, or −1. */
     private long leaderHighWatermark = -1;
 
+    private boolean comparesEpochs = true;
+
+    /** Whether this leader has accepted the replica's position. */
+    private boolean agrees;
+
     FetchedReplica(FollowerLog log, int leaderEpoch) {
         this.log = log;
         this.leaderEpoch = leaderEpoch;
@@ -84,6 +89,30 @@ final class FetchedReplica {
         return isNew;
     }
 
+    /** Whether fetches name the epoch of the last record, so that the leader can find where the logs diverge. */
+    boolean comparesEpochs() {
+        return comparesEpochs;
+    }
+
+    /**
+     * Continues with a leader that refuses an offset in its range because it has no leader epochs, as Kafka has none in
+     * a topic with record format 0 or 1. Until that leader has accepted a fetch, only the records below the high
+     * watermark are certain.
+     *
+     * @return false if that changes nothing
+     * @throws io.moldau.protocol.api.ApiException if the log refuses it
+     */
+    boolean continueWithoutEpochs() {
+        if (!comparesEpochs || log.position().lastEpoch() < 0) {
+            return false;
+        }
+        if (!agrees && !log.truncateToHighWatermark()) {
+            return false;
+        }
+        comparesEpochs = false;
+        return true;
+    }
+
     /**
      * Applies a response without an error to the replica's log.
      *
@@ -96,6 +125,7 @@ final class FetchedReplica {
                 new LeaderFetchResult(data.highWatermark(), data.logStartOffset(), diverging(data), records(data)),
                 leaderEpoch);
         leaderHighWatermark = data.highWatermark();
+        agrees = diverging(data) == null;
         failures = 0;
         return !log.position().equals(before);
     }

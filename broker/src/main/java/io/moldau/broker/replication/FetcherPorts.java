@@ -10,6 +10,7 @@ import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Transport;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.RpcOptions;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param random safe for use on several loops
  * @param followerQuota limits the rate at which this broker's throttled followers fetch
  * @param metrics shared by all fetchers of this broker
+ * @param hasTopicIds whether leaders can resolve topic ids, which they learn from the controller
  */
 public record FetcherPorts(
         int brokerId,
@@ -35,7 +37,36 @@ public record FetcherPorts(
         RandomGenerator random,
         ReplicationQuota followerQuota,
         SuspectReports suspects,
-        FetcherMetrics metrics) {
+        FetcherMetrics metrics,
+        BooleanSupplier hasTopicIds) {
+
+    /** The ports in a cluster that has topic ids. */
+    public FetcherPorts(
+            int brokerId,
+            LongSupplier brokerEpoch,
+            ReplicationConfig config,
+            IntFunction<@Nullable HostPort> addresses,
+            Transport transport,
+            ClientSecurity security,
+            Clock clock,
+            RandomGenerator random,
+            ReplicationQuota followerQuota,
+            SuspectReports suspects,
+            FetcherMetrics metrics) {
+        this(
+                brokerId,
+                brokerEpoch,
+                config,
+                addresses,
+                transport,
+                security,
+                clock,
+                random,
+                followerQuota,
+                suspects,
+                metrics,
+                () -> true);
+    }
 
     /** Opens the connections of the fetchers on one loop; each fetcher has one request in flight. */
     Dialer dialer(String clientId, Loop loop) {

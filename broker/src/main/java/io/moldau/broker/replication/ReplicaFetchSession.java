@@ -37,6 +37,8 @@ final class ReplicaFetchSession {
     /** How long a fetch may wait while a DeleteRecords request at the leader may wait for the next one. */
     private static final int WRITING_START_WAIT_MS = 10;
 
+    private static final int NO_EPOCH = -1;
+
     private record Topic(String name, Uuid id) {}
 
     private final FetcherPorts ports;
@@ -72,9 +74,11 @@ final class ReplicaFetchSession {
         return next.isFull();
     }
 
-    /** The highest version that can identify all replicas: some may have no topic id. */
+    /** The highest version that can identify all replicas: some may have no topic id, or none that the leader knows. */
     int highestVersion() {
-        return withoutId == 0 ? ApiKey.FETCH.highestVersion() : FetchTopic.TOPIC_ID_SINCE - 1;
+        return withoutId == 0 && ports.hasTopicIds().getAsBoolean()
+                ? ApiKey.FETCH.highestVersion()
+                : FetchTopic.TOPIC_ID_SINCE - 1;
     }
 
     /** The replicas in the session. */
@@ -178,7 +182,7 @@ final class ReplicaFetchSession {
                             .partition(wireId.partition())
                             .currentLeaderEpoch(replica.leaderEpoch())
                             .fetchOffset(position.endOffset())
-                            .lastFetchedEpoch(position.lastEpoch())
+                            .lastFetchedEpoch(replica.comparesEpochs() ? position.lastEpoch() : NO_EPOCH)
                             .logStartOffset(replica.log().durableStartOffset())
                             .partitionMaxBytes(ports.config().fetchMaxBytes())
                             .build());

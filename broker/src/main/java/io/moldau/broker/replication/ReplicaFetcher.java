@@ -266,7 +266,8 @@ final class ReplicaFetcher {
 
     /**
      * A replica that is back in range fetches at once: retention may soon delete the leader's oldest records again, and
-     * a replica that waits would never catch up. It backs off only if the leader refuses the same offset again.
+     * a replica that waits would never catch up. It backs off only if the leader refuses the same offset again,
+     * with and without its epoch.
      */
     private void applyOffset(FetchedReplica replica, ListOffsetsPartitionResponse answer) {
         ErrorCode error = ErrorCode.of(answer.errorCode());
@@ -277,7 +278,7 @@ final class ReplicaFetcher {
         try {
             if (outOfRange.apply(replica, answer)) {
                 LOG.info("{}: continues at offset {}", replica, replica.endOffset());
-                if (replica.isNewStart()) {
+                if (replica.isNewStart() || replica.continueWithoutEpochs()) {
                     awaitTruncation(replica);
                 } else {
                     backedOff.add(replica);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IsrRequestsTest {
@@ -27,8 +28,12 @@ class IsrRequestsTest {
     private static final Uuid TOPIC = new Uuid(0, 5);
 
     private final ControlFixture broker = new ControlFixture();
-    private final IsrRequests requests =
-            new IsrRequests(ControlFixture.BROKER, broker.metadata::brokerEpoch, broker.link, broker.loop);
+    private final IsrRequests requests = new IsrRequests(
+            ControlFixture.BROKER,
+            broker.metadata::brokerEpoch,
+            broker.metadata::hasTopicIds,
+            broker.link,
+            broker.loop);
     private final Map<Integer, IsrResult> answers = new TreeMap<>();
 
     private void propose(int partition, Integer... isr) {
@@ -122,5 +127,38 @@ class IsrRequestsTest {
         broker.scheduler.runReady();
         assertThat(answers.get(1)).isEqualTo(IsrResult.refused(ErrorCode.OPERATION_NOT_ATTEMPTED));
         assertThat(forgotten).isEmpty();
+    }
+
+    /** The first case is a controller of Kafka 2.8, the second a later one with an inter-broker protocol below that. */
+    @ParameterizedTest
+    @CsvSource({"0, true, 0", "3, false, 1"})
+    void topicsWithoutAnIdAreToldApartByName(int offered, boolean hasIds, short used) {
+        broker.two.on(
+                ApiKey.ALTER_PARTITION,
+                0,
+                offered,
+                (request, header) -> AlterPartitionResponse.builder()
+                        .topics(((AlterPartitionRequest) request)
+                                .topics().stream()
+                                        .map(topic -> new TopicData(
+                                                topic.topicName(),
+                                                Uuid.ZERO,
+                                                List.of(PartitionData.builder()
+                                                        .isr(topic.partitions()
+                                                                .get(0)
+                                                                .newIsr())
+                                                        .build())))
+                                        .toList())
+                        .build());
+        Map<String, List<Integer>> confirmed = new TreeMap<>();
+        Map<String, List<Integer>> proposed = Map.of("a", List.of(1), "b", List.of(1, 2), "c", List.of(1, 3));
+        proposed.forEach((topic, isr) -> requests.propose(
+                new TopicPartition(topic, 0),
+                hasIds ? new Uuid(1, topic.charAt(0)) : Uuid.ZERO,
+                new IsrProposal(3, 4, isr, Map.of()),
+                answer -> confirmed.put(topic, answer.isr())));
+        broker.elect(2);
+        assertThat(confirmed).isEqualTo(proposed);
+        assertThat(received()).allMatch(each -> each.header().apiVersion() == used);
     }
 }

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica with three acknowledged records of leader epoch 4 does with each kind of evidence. */
 class ProofTest {
@@ -103,6 +105,32 @@ class ProofTest {
         fixture.stored = facts(null, ALONE, true);
         fixture.stop(ZERO, DELETING, true);
         assertSetAside("id of its topic is unknown");
+    }
+
+    /** Below the inter-broker protocol 2.8 neither the log nor the topic has an id. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutIdsAMarkIsProofForALogThatHasServedSinceTheStart(boolean hasServed) throws IOException {
+        fixture.follow(PartitionFixture.ONE, Uuid.ZERO, 0, BROKER, ALONE, ALONE);
+        fixture.append(PartitionFixture.ONE, Batches.of(3, 1), 1, 0);
+        if (!hasServed) {
+            fixture.restart();
+        }
+        fixture.stored = facts(null, ALONE, true);
+        fixture.stop(PartitionFixture.ONE, DELETING, false);
+        fixture.stop(PartitionFixture.ONE, DELETING, true);
+        assertThat(fixture.disk.exists("topic-1")).isFalse();
+        assertThat(strays()).hasSize(hasServed ? 0 : 1);
+    }
+
+    @Test
+    void aLogThatWasCreatedWithoutAnIdTakesTheFirstThatAControllerSends() throws IOException {
+        fixture.follow(PartitionFixture.ONE, Uuid.ZERO, 0, BROKER, ALONE, ALONE);
+        fixture.append(PartitionFixture.ONE, Batches.of(3, 1), 1, 0);
+        assertThat(fixture.disk.exists("topic-1/partition.metadata")).isFalse();
+        assertThat(fixture.follow(PartitionFixture.ONE, TOPIC_ID, 1, BROKER, ALONE, ALONE))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(fixture.find(PartitionFixture.ONE).log().topicId()).isEqualTo(TOPIC_ID);
     }
 
     @Test

@@ -43,6 +43,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A follower, broker 1, whose leader, broker 2, sends the responses that the test chooses. */
 class ReplicaFetcherTest {
@@ -59,6 +61,7 @@ class ReplicaFetcherTest {
             new ReplicationQuota(scheduler.clock(), BrokerConfig.of(Map.of()).throttle());
     private final FetcherMetrics metrics = new FetcherMetrics();
     private final PartitionFixture follower;
+    private boolean hasTopicIds = true;
 
     ReplicaFetcherTest() {
         offer(17);
@@ -73,7 +76,8 @@ class ReplicaFetcherTest {
                 new SplittableRandom(1),
                 quota,
                 suspect -> {},
-                metrics);
+                metrics,
+                () -> hasTopicIds);
         follower = new PartitionFixture(scheduler, FOLLOWER, 1, loop -> new LeaderFetchers(ports, loop, 0));
     }
 
@@ -370,6 +374,38 @@ class ReplicaFetcherTest {
         int before = fetches().size();
         answer(SESSION, failed(ZERO, ErrorCode.OFFSET_OUT_OF_RANGE));
         assertThat(fetches()).as("the leader refuses its own log start offset").hasSize(before);
+    }
+
+    @Test
+    void underAControllerWithoutTopicIdsALogWithAnIdIsFetchedByName() {
+        follow(ZERO, TOPIC_ID, 1);
+        scheduler.advance(20);
+        hasTopicIds = false;
+        answer(SESSION);
+        assertThat(lastFetch().header().apiVersion()).isEqualTo((short) 12);
+        assertThat(lastRequest().topics().get(0).topic()).isEqualTo(ZERO.topic());
+    }
+
+    /** Kafka keeps no leader epochs for a topic with record format 0 or 1. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "2, 2"})
+    void aLeaderWithoutEpochsIsFollowedFromWhatIsCertain(int epoch, long certain) {
+        leader.on(ApiKey.LIST_OFFSETS, 4, 9, (request, header) -> offset((ListOffsetsRequest) request, 0));
+        follow(ZERO, TOPIC_ID, 1);
+        scheduler.advance(20);
+        answer(SESSION, records(ZERO, 0, 2, 1));
+        answer(SESSION, data(ZERO).records(batch(2, 2, 1)).highWatermark(2).build());
+        if (epoch > 1) {
+            follow(ZERO, TOPIC_ID, epoch);
+        }
+        for (int refusals = 0; refusals < 2; refusals++) {
+            scheduler.advance(20);
+            answer(SESSION, failed(ZERO, ErrorCode.OFFSET_OUT_OF_RANGE));
+        }
+        scheduler.advance(100);
+        assertThat(requested())
+                .extracting(FetchPartition::fetchOffset, FetchPartition::lastFetchedEpoch)
+                .containsExactly(tuple(certain, -1));
     }
 
     private static ListOffsetsResponse offset(ListOffsetsRequest request, long leaderStart) {

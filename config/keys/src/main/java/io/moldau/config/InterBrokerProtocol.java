@@ -53,11 +53,6 @@ public record InterBrokerProtocol(int major, int minor) {
         return isAtLeast(2, 8);
     }
 
-    /** Whether Kafka's brokers enforce ACLs on prefixes (KIP-290). */
-    public boolean hasPrefixedAcls() {
-        return isAtLeast(2, 0);
-    }
-
     @Override
     public String toString() {
         return major + "." + minor;

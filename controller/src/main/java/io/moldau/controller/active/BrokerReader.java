@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the registrations of brokers. */
-final class BrokerReader {
+public final class BrokerReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReader.class);
 
     private BrokerReader() {}
 
     /** Reads all registrations, by broker id; a malformed one is logged and left out. */
-    static void read(MetadataStore store, Runnable watch, Consumer<Outcome<Map<Integer, BrokerRegistration>>> done) {
+    public static void read(
+            MetadataStore store, Runnable watch, Consumer<Outcome<Map<Integer, BrokerRegistration>>> done) {
         store.children(StorePaths.BROKER_IDS, watch, outcome -> {
             if (!outcome.isDone()) {
                 done.accept(outcome.refusal());

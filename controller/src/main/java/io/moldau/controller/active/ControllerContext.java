@@ -7,6 +7,7 @@ import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,6 +19,8 @@ import java.util.random.RandomGenerator;
  * @param replicationFactors the target replication factor by topic, for topics that may have been created with too few
  *     live brokers: the controller adds replicas as brokers join
  * @param alarms of this broker
+ * @param kafkaHasNoId whether Kafka's brokers are known to keep the topic of this name without an id, as they do with an
+ *     inter-broker protocol below 2.8
  */
 public record ControllerContext(
         MetadataStore store,
@@ -29,7 +32,34 @@ public record ControllerContext(
         String clusterId,
         LeaderPolicy leaders,
         Map<String, Integer> replicationFactors,
-        Alarms alarms) {
+        Alarms alarms,
+        Predicate<String> kafkaHasNoId) {
+
+    /** The context of a controller whose cluster has topic ids. */
+    public ControllerContext(
+            MetadataStore store,
+            Loop loop,
+            Clock clock,
+            RandomGenerator random,
+            Publisher publisher,
+            int brokerId,
+            String clusterId,
+            LeaderPolicy leaders,
+            Map<String, Integer> replicationFactors,
+            Alarms alarms) {
+        this(
+                store,
+                loop,
+                clock,
+                random,
+                publisher,
+                brokerId,
+                clusterId,
+                leaders,
+                replicationFactors,
+                alarms,
+                topic -> false);
+    }
 
     /** The context of a controller whose alarms are only logged. */
     public ControllerContext(

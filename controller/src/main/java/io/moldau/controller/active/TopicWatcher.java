@@ -48,7 +48,8 @@ final class TopicWatcher {
                 "topic-without-id",
                 "the controller leaves out topics whose node has lost its topic_id, and no in-sync replica can name it",
                 "Start the brokers that have their replicas, or write the id from a replica's partition.metadata into the node below "
-                        + StorePaths.TOPICS + "."),
+                        + StorePaths.TOPICS
+                        + ". If Kafka's brokers run with an inter.broker.protocol.version below 2.8, give Moldau's the same."),
         MALFORMED(
                 "malformed-topic",
                 "the controller leaves out topics that have a malformed node, and the brokers keep their logs",
@@ -215,7 +216,7 @@ final class TopicWatcher {
             List<String> unknown = new ArrayList<>();
             for (StoredTopic topic : topics) {
                 if (decisions.image().topic(topic.name()) == null) {
-                    LostTopicId.find(topic, logs, context.random())
+                    LostTopicId.find(topic, logs, context.kafkaHasNoId().test(topic.name()), context.random())
                             .ifPresentOrElse(id -> ids.put(topic.name(), id), () -> unknown.add(topic.name()));
                 }
             }

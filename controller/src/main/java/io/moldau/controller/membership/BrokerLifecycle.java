@@ -68,7 +68,7 @@ public final class BrokerLifecycle {
     }
 
     /**
-     * Reports each failed authentication and each step that the store denies; the broker keeps retrying. On the loop.
+     * Reports a store that is too old, each failed authentication and each denied step; the broker keeps retrying. On the loop.
      */
     public void listenToDenials(Consumer<String> listener) {
         onDenied = listener;
@@ -142,7 +142,10 @@ public final class BrokerLifecycle {
     }
 
     private void onSession(SessionEvent event) {
-        if (event instanceof SessionEvent.Authentication result) {
+        if (event instanceof SessionEvent.TooOld old) {
+            onDenied.accept(old.problem());
+            return;
+        } else if (event instanceof SessionEvent.Authentication result) {
             if (!result.succeeded()) {
                 onDenied.accept(SessionEvent.Authentication.FAILURE);
             }

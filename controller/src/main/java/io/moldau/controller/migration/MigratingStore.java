@@ -72,7 +72,7 @@ public final class MigratingStore implements MetadataStore {
     }
 
     private void onSession(WatchedStore source, SessionEvent event) {
-        if (event instanceof SessionEvent.Authentication) {
+        if (event.isNotice()) {
             listener.accept(event);
             return;
         }

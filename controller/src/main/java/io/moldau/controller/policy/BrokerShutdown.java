@@ -20,6 +20,9 @@ import java.util.Optional;
  */
 public final class BrokerShutdown {
 
+    /** Of a Kafka broker with an inter-broker protocol below 2.2. */
+    private static final long UNKNOWN_EPOCH = -1;
+
     private BrokerShutdown() {}
 
     /** The result holds the partitions that the broker still leads although they have other replicas. */
@@ -28,7 +31,7 @@ public final class BrokerShutdown {
         if (broker == null) {
             return Decision.none(
                     Result.rejected(ErrorCode.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not registered"));
-        } else if (brokerEpoch < broker.epoch()) {
+        } else if (brokerEpoch != UNKNOWN_EPOCH && brokerEpoch < broker.epoch()) {
             return Decision.none(Result.rejected(
                     ErrorCode.STALE_BROKER_EPOCH,
                     "broker " + brokerId + " is registered with epoch " + broker.epoch() + ", not " + brokerEpoch));

@@ -2,6 +2,7 @@ package io.moldau.controller.policy;
 
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.IsrSet;
+import io.moldau.controller.cluster.ClusterChange.PartitionsSet;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
@@ -78,9 +79,9 @@ public final class IsrChange {
     }
 
     private IsrChangeResult decide(IsrChangeRequest request) {
-        TopicImage topic = image.topic(request.topicId());
+        TopicImage topic = request.isByName() ? image.topic(request.topicName()) : image.topic(request.topicId());
         if (topic == null) {
-            return rejected(ErrorCode.UNKNOWN_TOPIC_ID);
+            return rejected(request.isByName() ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID);
         }
         PartitionImage partition = topic.partition(request.partition());
         if (partition == null
@@ -90,16 +91,30 @@ public final class IsrChange {
         }
         LeaderAndIsr now = partition.leadership();
         Optional<ErrorCode> outcome = check(topic.name(), request, now);
-        if (outcome.isPresent()) {
+        boolean fences = request.isByName() && outcome.equals(Optional.of(ErrorCode.INELIGIBLE_REPLICA));
+        if (outcome.isPresent() && !fences) {
             return new IsrChangeResult(outcome.get(), outcome.get() == ErrorCode.NONE ? now : null);
         } else if (!seen.add(new TopicPartition(topic.name(), request.partition()))) {
             return rejected(ErrorCode.INVALID_REQUEST);
+        } else if (fences) {
+            return fence(topic.name(), partition, now);
         }
         LeaderAndIsr next =
                 now.withIsr(request.isr(), LeaderRecoveryState.forId(request.recoveryState()), image.controllerEpoch());
         builder.write(PartitionWrites.update(topic.name(), request.partition(), next));
         changed.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(partition.with(next));
         return new IsrChangeResult(ErrorCode.NONE, next);
+    }
+
+    /**
+     * A leader of Kafka 2.8 repeats a refused proposal until it gets a new leader epoch, and meanwhile acknowledges no
+     * record that the proposed member lacks.
+     */
+    private IsrChangeResult fence(String topic, PartitionImage partition, LeaderAndIsr now) {
+        LeaderAndIsr next = now.next(now.leader(), now.isr(), image.controllerEpoch());
+        builder.write(PartitionWrites.update(topic, partition.partition(), next));
+        builder.change(new PartitionsSet(topic, List.of(partition.with(next)), false));
+        return rejected(ErrorCode.FENCED_LEADER_EPOCH);
     }
 
     /**
@@ -127,14 +142,15 @@ public final class IsrChange {
     /**
      * A follower that was in sync before it restarted may have lost records since, so the broker epoch that the leader
      * saw must be the current one (KIP-903). A broker in controlled shutdown keeps its place in an ISR: where it still
-     * leads, another replica has to join the ISR before it can take over.
+     * leads, another replica has to join the ISR before it can take over. It may even join
+     * the ISR of an old leader, which would propose it again in each new epoch.
      */
     private boolean isEligible(String topic, int member, IsrChangeRequest request, LeaderAndIsr now) {
         BrokerRegistration broker = image.brokers().get(member);
         Long seenEpoch = request.brokerEpochs().get(member);
         return broker != null
                 && image.canServe(topic, request.partition()).test(member)
-                && (image.isActive(member) || now.isr().contains(member))
+                && (image.isActive(member) || now.isr().contains(member) || request.isByName())
                 && (seenEpoch == null || seenEpoch == broker.epoch());
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 /**
  * The ISR that a leader proposes for its partition (KIP-497).
  *
+ * @param topicName empty unless the leader names the topic in place of its id, as Kafka does before 3.3
  * @param leaderEpoch of the sender
  * @param partitionEpoch the latest that the sender knows
  * @param isr including the leader itself
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param recoveryState the number of a {@link io.moldau.controller.cluster.LeaderRecoveryState}, unchecked
  */
 public record IsrChangeRequest(
+        String topicName,
         Uuid topicId,
         int partition,
         int leaderEpoch,
@@ -25,5 +27,21 @@ public record IsrChangeRequest(
     public IsrChangeRequest {
         isr = List.copyOf(isr);
         brokerEpochs = Map.copyOf(brokerEpochs);
+    }
+
+    /** A proposal for the topic with this id. */
+    public IsrChangeRequest(
+            Uuid topicId,
+            int partition,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> isr,
+            Map<Integer, Long> brokerEpochs,
+            int recoveryState) {
+        this("", topicId, partition, leaderEpoch, partitionEpoch, isr, brokerEpochs, recoveryState);
+    }
+
+    boolean isByName() {
+        return !topicName.isEmpty();
     }
 }

@@ -40,8 +40,10 @@ public final class LostTopicId {
     /**
      * The id that the topic has had, or a new one if its logs have none; empty while the answers do not decide it. A
      * replica that is not in sync may have the log of an earlier topic, and counts only when all have answered.
+     *
+     * @param kafkaHasNoId whether the replicas on Kafka's brokers, which cannot be asked, are known to have none
      */
-    public static Optional<Uuid> find(StoredTopic topic, LogEnds logs, RandomGenerator random) {
+    public static Optional<Uuid> find(StoredTopic topic, LogEnds logs, boolean kafkaHasNoId, RandomGenerator random) {
         List<LogEnd> inSync = new ArrayList<>();
         List<LogEnd> all = new ArrayList<>();
         boolean isComplete = true;
@@ -71,6 +73,8 @@ public final class LostTopicId {
             return lastKnown.stream().findFirst();
         } else if (!trusted.isEmpty()) {
             return majority(trusted);
+        } else if (kafkaHasNoId && lastKnown.isEmpty() && !isComplete) {
+            return Optional.of(TopicCreation.newTopicId(random));
         } else if (!ids(all).isEmpty()) {
             return isComplete ? majority(ids(all)) : Optional.empty();
         }

@@ -27,4 +27,16 @@ public sealed interface SessionEvent {
         public static final String FAILURE =
                 "authentication with ZooKeeper failed: check the JAAS section Client, and that the ensemble offers SASL";
     }
+
+    /**
+     * The store accepts sessions, but its release lacks what a broker needs: no commit will be answered.
+     *
+     * @param problem names the release and the remedy
+     */
+    record TooOld(String problem) implements SessionEvent {}
+
+    /** Whether this event leaves the session as it is. */
+    default boolean isNotice() {
+        return this instanceof Authentication || this instanceof TooOld;
+    }
 }

@@ -35,6 +35,8 @@ public final class StoreMetrics {
     void onSession(SessionEvent event) {
         if (event instanceof SessionEvent.Authentication result) {
             sessions.increment(result.succeeded() ? SessionCount.AUTHENTICATED : SessionCount.AUTHENTICATION_FAILED);
+        }
+        if (event.isNotice()) {
             return;
         }
         connected = event instanceof SessionEvent.Established || event instanceof SessionEvent.Resumed;

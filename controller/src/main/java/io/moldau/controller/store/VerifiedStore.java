@@ -116,7 +116,7 @@ public final class VerifiedStore implements MetadataStore {
 
     private void onSession(SessionEvent event) {
         Expected own = expected;
-        if (own == null || event instanceof SessionEvent.Authentication) {
+        if (own == null || event.isNotice()) {
             listener.accept(event);
             return;
         }

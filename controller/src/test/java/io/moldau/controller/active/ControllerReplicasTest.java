@@ -104,6 +104,43 @@ class ControllerReplicasTest extends ControllerScene {
         assertThat(proposeTwo(one, id, tree.czxid("/brokers/ids/2"))).isEqualTo(ErrorCode.NONE);
     }
 
+    /** Kafka 2.8 would repeat a refused proposal for ever. */
+    @Test
+    void anOldLeaderThatProposesADeadReplicaGetsANewEpoch() {
+        Node one = new Node(1).start();
+        Node two = new Node(2).start();
+        topicOn(one, 1, 2);
+        two.store.expire();
+        scheduler.runReady();
+        one.brokers.drain();
+        assertThat(proposeByName(one, "missing")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(proposeByName(one, "t")).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"leader_epoch\":2", "\"isr\":[1]");
+        assertThat(one.brokers.drain()).anyMatch(line -> line.startsWith("1 LeaderAndIsr"));
+    }
+
+    @Test
+    void aBrokerWithoutAnEpochShutsDownAndAnOldLeaderMayStillAddIt() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        topicOn(one, 1, 2);
+        one.controller.shutDownBroker(2, -1, answer -> {});
+        scheduler.runReady();
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"isr\":[1]");
+        assertThat(proposeByName(one, "t")).isEqualTo(ErrorCode.NONE);
+        assertThat(tree.text("/brokers/topics/t/partitions/0/state")).contains("\"isr\":[1,2]");
+    }
+
+    private ErrorCode proposeByName(Node at, String topic) {
+        List<Optional<Result<List<IsrChangeResult>>>> answers = new ArrayList<>();
+        IsrChangeRequest proposal = new IsrChangeRequest(topic, Uuid.ZERO, 0, 1, 1, List.of(1, 2), Map.of(), 0);
+        at.controller.changeIsr(1, tree.czxid("/brokers/ids/1"), List.of(proposal), answers::add);
+        scheduler.runReady();
+        return Objects.requireNonNull(answers.get(0).orElseThrow().value())
+                .get(0)
+                .error();
+    }
+
     private ErrorCode proposeTwo(Node at, Uuid id, long epochOfTwo) {
         List<Optional<Result<List<IsrChangeResult>>>> answers = new ArrayList<>();
         IsrChangeRequest proposal = new IsrChangeRequest(id, 0, 0, 1, List.of(1, 2), Map.of(2, epochOfTwo), 0);

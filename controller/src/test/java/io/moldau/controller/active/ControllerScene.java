@@ -37,6 +37,7 @@ abstract class ControllerScene {
     final Timeline scheduler = new Timeline();
     final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
     final MemoryTree tree = zooKeeper.tree();
+    boolean kafkaHasNoIds;
 
     /** One broker with its controller and its registration. */
     final class Node {
@@ -66,7 +67,8 @@ abstract class ControllerScene {
                     "cluster",
                     LeaderPolicy.NO_AUTO_REBALANCE,
                     Map.of("grown", 3),
-                    alarms));
+                    alarms,
+                    topic -> kafkaHasNoIds));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(
                     List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host" + id, 9092)),

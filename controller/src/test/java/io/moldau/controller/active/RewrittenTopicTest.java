@@ -132,6 +132,26 @@ class RewrittenTopicTest extends ControllerScene {
     }
 
     @Test
+    void belowProtocol28TheTopicGetsAnIdAlthoughNoReplicaAnswers() {
+        stopAll();
+        rewrite(WITHOUT_ID);
+        kafkaHasNoIds = true;
+        Node next = controller(1, Map.of());
+        assertThat(tree.text(PATH)).contains("topic_id");
+        assertThat(next.alarms.raised()).isEmpty();
+        assertSteady(next);
+    }
+
+    @Test
+    void belowProtocol28TheIdOfAReplicaStillCounts() {
+        stopAll();
+        rewrite(WITHOUT_ID);
+        kafkaHasNoIds = true;
+        controller(2, Map.of(2, id));
+        assertThat(tree.text(PATH)).isEqualTo(original);
+    }
+
+    @Test
     void aReplicaThatHasLostWritesMeanwhileLeavesTheIsr() {
         stopAll();
         rewrite(WITHOUT_ID);

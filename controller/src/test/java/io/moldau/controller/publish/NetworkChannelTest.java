@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.controller.publish.BrokerChannel.ProbeResult;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.LeaderAndIsrRequest;
+import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrPartitionState;
+import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrTopicState;
+import io.moldau.protocol.message.LeaderAndIsrResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.network.SimTransport;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.Timeline;
@@ -81,6 +87,26 @@ class NetworkChannelTest {
 
     private void keepAnswersBack() {
         broker.on(ApiKey.UPDATE_METADATA, (request, header) -> null);
+    }
+
+    /** Kafka knows the state of a leader's recovery from 3.2 on. */
+    @Test
+    void aBrokerOfKafka28LearnsOfAnUncleanElection() {
+        broker.on(
+                ApiKey.LEADER_AND_ISR,
+                0,
+                5,
+                (request, header) -> LeaderAndIsrResponse.builder().build());
+        connect(registration(1));
+        LeaderAndIsrPartitionState recovering = LeaderAndIsrPartitionState.builder()
+                .leaderRecoveryState(LeaderRecoveryState.RECOVERING.id())
+                .build();
+        LeaderAndIsrRequest request = LeaderAndIsrRequest.builder()
+                .topicStates(List.of(new LeaderAndIsrTopicState("t", new Uuid(1, 2), List.of(recovering))))
+                .build();
+        loop.call(() -> channel.send(2, request, responses::add));
+        scheduler.runReady();
+        assertThat(responses).hasSize(1);
     }
 
     @Test

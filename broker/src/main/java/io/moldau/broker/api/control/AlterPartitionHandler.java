@@ -7,6 +7,7 @@ import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.policy.IsrChangeRequest;
 import io.moldau.controller.policy.IsrChangeResult;
 import io.moldau.controller.policy.Result;
+import io.moldau.controller.policy.TopicReference;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -16,7 +17,6 @@ import io.moldau.protocol.message.AlterPartitionResponse;
 import io.moldau.protocol.message.AlterPartitionResponse.PartitionData;
 import io.moldau.protocol.message.AlterPartitionResponse.TopicData;
 import io.moldau.protocol.message.ApiMessage;
-import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,9 +28,6 @@ import java.util.function.Consumer;
 /** Changes the ISR of partitions on request of their leaders, if this broker is the controller (KIP-497). */
 public final class AlterPartitionHandler implements ApiHandler<AlterPartitionRequest> {
 
-    /** From this version on requests name topics by id, and every topic has one. */
-    private static final int LOWEST_VERSION = 2;
-
     private final Controller controller;
 
     public AlterPartitionHandler(Controller controller) {
@@ -40,11 +37,6 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
     @Override
     public ApiKey api() {
         return ApiKey.ALTER_PARTITION;
-    }
-
-    @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
     }
 
     @Override
@@ -61,7 +53,7 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
     public void answer(AlterPartitionRequest message, Consumer<? super AlterPartitionResponse> respond) {
         List<IsrChangeRequest> changes = new ArrayList<>();
         for (AlterPartitionRequest.TopicData topic : message.topics()) {
-            topic.partitions().forEach(partition -> changes.add(change(topic.topicId(), partition)));
+            topic.partitions().forEach(partition -> changes.add(change(topic, partition)));
         }
         controller.changeIsr(
                 message.brokerId(),
@@ -70,14 +62,16 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
                 answer -> respond.accept(response(changes, answer)));
     }
 
-    private static IsrChangeRequest change(Uuid topicId, AlterPartitionRequest.PartitionData partition) {
+    private static IsrChangeRequest change(
+            AlterPartitionRequest.TopicData topic, AlterPartitionRequest.PartitionData partition) {
         List<Integer> isr = partition.newIsrWithEpochs().isEmpty()
                 ? partition.newIsr()
                 : partition.newIsrWithEpochs().stream()
                         .map(BrokerState::brokerId)
                         .toList();
         return new IsrChangeRequest(
-                topicId,
+                topic.topicName(),
+                topic.topicId(),
                 partition.partitionIndex(),
                 partition.leaderEpoch(),
                 partition.partitionEpoch(),
@@ -103,14 +97,16 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
             ErrorCode error = answer.map(Result::error).orElse(ErrorCode.NOT_CONTROLLER);
             return AlterPartitionResponse.builder().errorCode(error.code()).build();
         }
-        Map<Uuid, List<PartitionData>> topics = new LinkedHashMap<>();
+        Map<TopicReference, List<PartitionData>> topics = new LinkedHashMap<>();
         for (int i = 0; i < changes.size(); i++) {
-            topics.computeIfAbsent(changes.get(i).topicId(), id -> new ArrayList<>())
+            topics.computeIfAbsent(
+                            new TopicReference(
+                                    changes.get(i).topicName(), changes.get(i).topicId()),
+                            topic -> new ArrayList<>())
                     .add(partition(changes.get(i), answers.get(i)));
         }
         List<TopicData> data = new ArrayList<>(topics.size());
-        topics.forEach((id, partitions) ->
-                data.add(TopicData.builder().topicId(id).partitions(partitions).build()));
+        topics.forEach((topic, partitions) -> data.add(new TopicData(topic.name(), topic.id(), partitions)));
         return AlterPartitionResponse.builder().topics(data).build();
     }
 

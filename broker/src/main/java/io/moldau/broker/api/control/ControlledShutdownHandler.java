@@ -19,9 +19,6 @@ import java.util.function.Consumer;
 /** Moves leadership away from a broker that is about to stop, if this broker is the controller. */
 public final class ControlledShutdownHandler implements ApiHandler<ControlledShutdownRequest> {
 
-    /** From this version on a request has the broker epoch. */
-    private static final int LOWEST_VERSION = 2;
-
     private final Controller controller;
 
     public ControlledShutdownHandler(Controller controller) {
@@ -31,11 +28,6 @@ public final class ControlledShutdownHandler implements ApiHandler<ControlledShu
     @Override
     public ApiKey api() {
         return ApiKey.CONTROLLED_SHUTDOWN;
-    }
-
-    @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
     }
 
     @Override

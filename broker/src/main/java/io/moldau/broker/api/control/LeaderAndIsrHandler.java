@@ -12,9 +12,6 @@ import io.moldau.protocol.message.LeaderAndIsrResponse;
 /** Handles LeaderAndIsr: the controller sends the partitions that this broker leads or follows. */
 public final class LeaderAndIsrHandler implements ApiHandler<LeaderAndIsrRequest> {
 
-    /** From this version on a request has the topic ids. */
-    private static final int LOWEST_VERSION = 5;
-
     private final ControllerRequests controllerRequests;
 
     public LeaderAndIsrHandler(ControllerRequests controllerRequests) {
@@ -27,13 +24,8 @@ public final class LeaderAndIsrHandler implements ApiHandler<LeaderAndIsrRequest
     }
 
     @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
-    }
-
-    @Override
     public void handle(Request request, LeaderAndIsrRequest message) {
-        controllerRequests.handle(message, request::respond);
+        controllerRequests.handle(message, request.header().apiVersion(), request::respond);
     }
 
     @Override

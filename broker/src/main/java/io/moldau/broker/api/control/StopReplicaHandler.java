@@ -14,9 +14,6 @@ import io.moldau.protocol.message.StopReplicaResponse;
  */
 public final class StopReplicaHandler implements ApiHandler<StopReplicaRequest> {
 
-    /** From this version on each partition has its own leader epoch and its own deletion flag. */
-    private static final int LOWEST_VERSION = 3;
-
     private final ControllerRequests controllerRequests;
 
     public StopReplicaHandler(ControllerRequests controllerRequests) {
@@ -29,13 +26,8 @@ public final class StopReplicaHandler implements ApiHandler<StopReplicaRequest> 
     }
 
     @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
-    }
-
-    @Override
     public void handle(Request request, StopReplicaRequest message) {
-        controllerRequests.handle(message, request::respond);
+        controllerRequests.handle(message, request.header().apiVersion(), request::respond);
     }
 
     @Override

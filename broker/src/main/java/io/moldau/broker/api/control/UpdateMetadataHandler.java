@@ -12,9 +12,6 @@ import io.moldau.protocol.message.UpdateMetadataResponse;
 /** Handles UpdateMetadata: the controller sends the live brokers, its own id, and the leaders of partitions. */
 public final class UpdateMetadataHandler implements ApiHandler<UpdateMetadataRequest> {
 
-    /** From this version on a request has the topic ids. */
-    private static final int LOWEST_VERSION = 7;
-
     private final ControllerRequests controllerRequests;
 
     public UpdateMetadataHandler(ControllerRequests controllerRequests) {
@@ -27,13 +24,8 @@ public final class UpdateMetadataHandler implements ApiHandler<UpdateMetadataReq
     }
 
     @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
-    }
-
-    @Override
     public void handle(Request request, UpdateMetadataRequest message) {
-        controllerRequests.handle(message, request::respond);
+        controllerRequests.handle(message, request.header().apiVersion(), request::respond);
     }
 
     @Override

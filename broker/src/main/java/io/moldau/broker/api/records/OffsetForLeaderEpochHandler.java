@@ -24,9 +24,6 @@ import java.util.Set;
  */
 public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLeaderEpochRequest> {
 
-    /** Older versions do not fence by leader epoch. */
-    private static final int LOWEST_VERSION = 2;
-
     private final Partitions partitions;
 
     public OffsetForLeaderEpochHandler(Partitions partitions) {
@@ -36,11 +33,6 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
     @Override
     public ApiKey api() {
         return ApiKey.OFFSET_FOR_LEADER_EPOCH;
-    }
-
-    @Override
-    public int lowestVersion() {
-        return LOWEST_VERSION;
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Asks the coordinator of a transaction whether a partition is in it, or to add it (KIP-890). A batch that is delayed
@@ -238,7 +239,8 @@ public final class TransactionVerifier {
 
         @Override
         public void onFailure(List<Verification> verifications, RpcFailure failure) {
-            LOG.info("{} transactional appends cannot be verified: {}", verifications.size(), failure);
+            LOG.atLevel(failure.retriable() ? Level.INFO : Level.DEBUG)
+                    .log("{} transactional appends cannot be verified: {}", verifications.size(), failure);
             // A coordinator before Kafka 3.6 cannot verify. Like Kafka, this leader then trusts producers that add
             // their partitions themselves.
             answer(

@@ -18,7 +18,7 @@ public final class PartitionMetadataFile {
 
     private PartitionMetadataFile() {}
 
-    /** The topic id in the file, or null if there is no file. */
+    /** The topic id in the file, or null if there is no file, or the id is zero, which stands for none. */
     public static @Nullable Uuid read(Disk disk, String directory) throws IOException, MalformedFileException {
         String path = directory + "/" + NAME;
         String text;
@@ -34,7 +34,8 @@ public final class PartitionMetadataFile {
             throw new MalformedFileException(path, "not two lines of version 0 with a topic id");
         }
         try {
-            return Uuid.parse(lines.get(1).substring(ID_PREFIX.length()));
+            Uuid id = Uuid.parse(lines.get(1).substring(ID_PREFIX.length()));
+            return id.equals(Uuid.ZERO) ? null : id;
         } catch (IllegalArgumentException e) {
             throw new MalformedFileException(path, "the topic id is malformed");
         }

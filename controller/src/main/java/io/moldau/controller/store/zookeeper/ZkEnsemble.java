@@ -88,6 +88,10 @@ public final class ZkEnsemble {
         return logsIn || hasCertificate;
     }
 
+    boolean usesTls() {
+        return client.getBoolean(ZKClientConfig.SECURE_CLIENT);
+    }
+
     public ZkAddress address() {
         return address;
     }
@@ -101,7 +105,7 @@ public final class ZkEnsemble {
     Handle connect(int sessionTimeoutMs, Watcher watcher, ZkClient.@Nullable Session session) throws IOException {
         StaticHostProvider hosts = new StaticHostProvider(
                 new ConnectStringParser(address.servers()).getServerAddresses(),
-                client.getBoolean(ZKClientConfig.SECURE_CLIENT) ? ZkTls::resolve : InetAddress::getAllByName);
+                usesTls() ? ZkTls::resolve : InetAddress::getAllByName);
         Handle connection = session == null
                 ? new Handle(address.servers(), sessionTimeoutMs, watcher, hosts, client)
                 : new Handle(address.servers(), sessionTimeoutMs, watcher, hosts, client, session);

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class ZkMetadataStore implements MetadataStore {
 
     private static final long AUTHENTICATION_RETRY_MS = 1_000;
+    private static final long RELEASE_CHECK_MS = 1_000;
 
     /** ZooKeeper closes the connection of a client that sends more, which fails all its other requests too. */
     private static final int MAX_REQUEST_BYTES = Integer.getInteger("jute.maxbuffer", 0xfffff);
@@ -59,6 +60,9 @@ public final class ZkMetadataStore implements MetadataStore {
     private volatile @Nullable ZkClient current;
 
     private volatile ZkSession session;
+
+    /** Whether the ensemble has carried out a transaction of this store. */
+    private volatile boolean hasTransactions;
 
     /**
      * @param sessionTimeoutMs ZooKeeper ends the session when it receives nothing from this broker for this long
@@ -113,11 +117,27 @@ public final class ZkMetadataStore implements MetadataStore {
         session = new ZkSession(loop, event -> {
             if (event instanceof SessionEvent.Established) {
                 createRoot();
+                checkReleaseLater(listener);
             }
             listener.accept(event);
         });
         client.getConnectionStateListenable().addListener(session);
         client.start();
+    }
+
+    /** Asks only an ensemble that answers no transaction, so that the start takes no longer. TLS came with 3.5. */
+    private void checkReleaseLater(Consumer<SessionEvent> listener) {
+        if (hasTransactions || ensemble.usesTls()) {
+            return;
+        }
+        CompletableFuture.delayedExecutor(RELEASE_CHECK_MS, TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (!hasTransactions && client.getState() == CuratorFrameworkState.STARTED) {
+                        ZkRelease.problem(address)
+                                .ifPresent(problem ->
+                                        loop.execute(() -> listener.accept(new SessionEvent.TooOld(problem))));
+                    }
+                });
     }
 
     @Override
@@ -199,10 +219,16 @@ public final class ZkMetadataStore implements MetadataStore {
             loop.execute(() -> done.accept(Outcome.refused(StoreError.FAILED, problem)));
             return;
         }
-        Consumer<CuratorEvent> onCommit = event -> done.accept(
-                event.getResultCode() == Code.OK.intValue()
-                        ? Outcome.done(results(ops, event.getOpResults()))
-                        : refused("commit of " + ops.size() + " at", first, event));
+        Consumer<CuratorEvent> onCommit = event -> {
+            int code = event.getResultCode();
+            if (code == Code.OK.intValue() || code == Code.NODEEXISTS.intValue()) {
+                hasTransactions = true;
+            }
+            done.accept(
+                    code == Code.OK.intValue()
+                            ? Outcome.done(results(ops, event.getOpResults()))
+                            : refused("commit of " + ops.size() + " at", first, event));
+        };
         attempt(
                 "commit",
                 first,
@@ -221,6 +247,7 @@ public final class ZkMetadataStore implements MetadataStore {
         return client;
     }
 
+    /** In transactions: outside of one, Curator creates a node with a request that ZooKeeper 3.4 does not know. */
     private void createRoot() {
         String path = "";
         for (String segment : address.chroot().split("/", -1)) {
@@ -232,10 +259,12 @@ public final class ZkMetadataStore implements MetadataStore {
                         "create",
                         created,
                         outcome -> {},
-                        () -> client.create()
-                                .withACL(ensemble.aclsOf("/"))
+                        () -> client.transaction()
                                 .inBackground(ignored)
-                                .forPath(created, StoreOp.NO_DATA));
+                                .forOperations(client.transactionOp()
+                                        .create()
+                                        .withACL(ensemble.aclsOf("/"))
+                                        .forPath(created, StoreOp.NO_DATA)));
             }
         }
     }
