@@ -60,7 +60,7 @@ groups:
           summary: "{{ $value }} partitions that {{ $labels.instance }} leads miss a replica in the ISR"
           action: "Look for a broker that is down or overloaded"
       - alert: ZooKeeperSlow
-        expr: kafka_server_zookeeperclientmetrics_zookeeperrequestlatencyms{quantile=~"0.50?"} > 10
+        expr: max without (quantile) (kafka_server_zookeeperclientmetrics_zookeeperrequestlatencyms{quantile=~"0.50?"}) > 10
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -56,7 +56,8 @@ final class RegistryMetrics {
         if (valueOf(first) instanceof Map) {
             attributes(prefix, members);
         } else if (first instanceof Sampling) {
-            summary(metricName(prefix, last), members);
+            quantiles(metricName(prefix, last), members);
+            counter(metricName(prefix, last) + "_count", members);
         } else if (first instanceof Gauge) {
             gauge(metricName(prefix, last), members, RegistryMetrics::numberOf);
             if (last.endsWith(PERCENT)) {
@@ -146,21 +147,22 @@ final class RegistryMetrics {
         }
     }
 
-    private void summary(String name, List<Named> members) {
-        out.family(name, Family.SUMMARY, help);
+    /**
+     * Gauges, as the JMX exporter's are: Prometheus 3 would store the label 0.50 of a summary as 0.5. Dashboards for
+     * Kafka select the former, and those that were made from a summary the latter.
+     */
+    private void quantiles(String name, List<Named> members) {
+        out.family(name, Family.GAUGE, help);
         for (Named member : members) {
             if (member.metric() instanceof Sampling sampling) {
                 Snapshot values = sampling.getSnapshot();
+                quantile(name, member.name(), "0.5", values.getMedian());
                 quantile(name, member.name(), "0.50", values.getMedian());
                 quantile(name, member.name(), "0.75", values.get75thPercentile());
                 quantile(name, member.name(), "0.95", values.get95thPercentile());
                 quantile(name, member.name(), "0.98", values.get98thPercentile());
                 quantile(name, member.name(), "0.99", values.get99thPercentile());
                 quantile(name, member.name(), "0.999", values.get999thPercentile());
-            }
-            if (member.metric() instanceof Counting counting) {
-                sample(name + "_count", member.name());
-                out.value(counting.getCount());
             }
         }
     }

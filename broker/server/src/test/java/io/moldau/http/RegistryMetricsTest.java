@@ -84,14 +84,16 @@ class RegistryMetricsTest {
     }
 
     @Test
-    void histogramsAreSummaries() {
+    void quantilesAreGaugesSoThatPrometheusKeepsTheirLabels() {
         Histogram times = new Histogram(new UniformReservoir());
         times.update(5);
         table.add(name("kafka.network", "RequestMetrics", "TotalTimeMs", "request", "Produce"), times);
 
         assertThat(text())
                 .contains(
-                        "# TYPE kafka_network_requestmetrics_totaltimems summary\n",
+                        "# TYPE kafka_network_requestmetrics_totaltimems gauge\n",
+                        "kafka_network_requestmetrics_totaltimems{request=\"Produce\",quantile=\"0.50\"} 5.0\n",
+                        "kafka_network_requestmetrics_totaltimems{request=\"Produce\",quantile=\"0.5\"} 5.0\n",
                         "kafka_network_requestmetrics_totaltimems{request=\"Produce\",quantile=\"0.99\"} 5.0\n",
                         "kafka_network_requestmetrics_totaltimems{request=\"Produce\",quantile=\"0.999\"} 5.0\n",
                         "kafka_network_requestmetrics_totaltimems_count{request=\"Produce\"} 1\n");
