@@ -43,6 +43,9 @@ public final class FakeConfigs implements ConfigAdmin {
     }
 
     private static ConfigSource source(ConfigResource resource) {
+        if (resource.type() == ConfigResource.Type.BROKER_LOGGER) {
+            return ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
+        }
         return resource.type() == ConfigResource.Type.TOPIC
                 ? ConfigSource.DYNAMIC_TOPIC_CONFIG
                 : resource.name().isEmpty()

@@ -7,6 +7,7 @@ import io.moldau.broker.security.acl.Access;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.BrokenStateException;
@@ -37,6 +38,11 @@ import org.slf4j.LoggerFactory;
  * answered with UNKNOWN_SERVER_ERROR.
  */
 public final class Request {
+
+    /** The logger that has a line for each answered request at DEBUG, under Kafka's name. */
+    public static final String LOGGER = "kafka.request.logger";
+
+    private static final Logger COMPLETED = LoggerFactory.getLogger(LOGGER);
 
     /** How long the requests of a connection that ends may wait for their answers. */
     private static final long MAX_ANSWER_MS = 30_000;
@@ -223,6 +229,25 @@ public final class Request {
         if (variant != null) {
             recordIn(metrics.of(variant), sentNs);
         }
+        if (COMPLETED.isDebugEnabled()) {
+            log(sentNs);
+        }
+    }
+
+    private void log(long sentNs) {
+        ConnectionStatus client = connection.details().status(connection);
+        COMPLETED.debug(
+                "Completed request: {} v{} {} from {} on {}, principal {}, client id {}, software {}: {} bytes, {} ms",
+                header.apiKey().apiName(),
+                header.apiVersion(),
+                header.correlationId(),
+                peer(),
+                listener(),
+                LogSafe.safe(String.valueOf(client.principal())),
+                LogSafe.safe(String.valueOf(header.clientId())),
+                LogSafe.safe(client.software().name() + " " + client.software().version()),
+                frameBytes,
+                micros(arrivedNs, sentNs) / 1e3);
     }
 
     /** Counts the request, with how long each step took. */

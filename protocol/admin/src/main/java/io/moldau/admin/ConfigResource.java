@@ -1,7 +1,7 @@
 package io.moldau.admin;
 
 /**
- * The owner of a configuration: a topic, a broker, or all brokers.
+ * The owner of a configuration: a topic, a broker, all brokers, or a broker's loggers.
  *
  * @param name of the topic, the id of the broker, or empty for the defaults of all brokers
  */
@@ -13,7 +13,9 @@ public record ConfigResource(Type type, String name) {
     /** The kind of a resource, with its number in requests. */
     public enum Type {
         TOPIC(2),
-        BROKER(4);
+        BROKER(4),
+        /** The loggers of a broker, whose values are their levels until it restarts. */
+        BROKER_LOGGER(8);
 
         private final byte code;
 
@@ -38,12 +40,15 @@ public record ConfigResource(Type type, String name) {
 
     /** Whether only the broker of this name can answer. */
     boolean isOneBroker() {
-        return type == Type.BROKER && !name.isEmpty();
+        return type != Type.TOPIC && !name.isEmpty();
     }
 
     /** Such as "topic orders", for messages. */
     @Override
     public String toString() {
+        if (type == Type.BROKER_LOGGER) {
+            return "broker-logger " + name;
+        }
         return type == Type.TOPIC ? "topic " + name : name.isEmpty() ? "the defaults of all brokers" : "broker " + name;
     }
 }

@@ -20,7 +20,7 @@ final class ConfigEntityOptions {
     @Option(
             names = "--entity-type",
             paramLabel = "<type>",
-            description = "topics, brokers, users, clients or ips; users and clients may be combined")
+            description = "topics, brokers, broker-loggers, users, clients or ips; users and clients may be combined")
     private List<String> entityTypes = new ArrayList<>();
 
     @Option(names = "--entity-name", paramLabel = "<name>", description = "The name for a type; of a broker, its id")
@@ -38,6 +38,12 @@ final class ConfigEntityOptions {
 
     @Option(names = "--broker-defaults", description = "Short for --entity-type brokers --entity-default")
     private boolean brokerDefaults;
+
+    @Option(
+            names = "--broker-logger",
+            paramLabel = "<broker>",
+            description = "Short for --entity-type broker-loggers --entity-name")
+    private @Nullable String brokerLogger;
 
     @Option(names = "--client", paramLabel = "<client>", description = "Short for --entity-type clients --entity-name")
     private @Nullable String client;
@@ -84,6 +90,7 @@ final class ConfigEntityOptions {
         selected.add("clients", client);
         selected.add("users", user);
         selected.add("brokers", broker);
+        selected.add("broker-loggers", brokerLogger);
         selected.add("ips", ip);
         selected.add("clients", clientDefaults ? "" : null);
         selected.add("users", userDefaults ? "" : null);

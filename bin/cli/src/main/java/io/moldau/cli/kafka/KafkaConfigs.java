@@ -105,10 +105,11 @@ public final class KafkaConfigs extends KafkaCommand {
     private static ConfigResource.Type type(String type) {
         return switch (type) {
             case "topics" -> ConfigResource.Type.TOPIC;
+            case "broker-loggers" -> ConfigResource.Type.BROKER_LOGGER;
             case "brokers" -> ConfigResource.Type.BROKER;
             default ->
-                throw new Failure(
-                        "--entity-type " + type + " is not supported, only topics, brokers, users, clients and ips");
+                throw new Failure("--entity-type " + type
+                        + " is not supported, only topics, brokers, broker-loggers, users, clients and ips");
         };
     }
 
@@ -116,10 +117,12 @@ public final class KafkaConfigs extends KafkaCommand {
         if (name.isEmpty()) {
             if (type == ConfigResource.Type.TOPIC) {
                 throw new Failure("topics have no defaults of their own: use --broker-defaults");
+            } else if (type == ConfigResource.Type.BROKER_LOGGER) {
+                throw new Failure("loggers belong to one broker: use --broker-logger with its id");
             }
             return ConfigResource.BROKER_DEFAULTS;
         }
-        if (type == ConfigResource.Type.BROKER
+        if (type != ConfigResource.Type.TOPIC
                 && !(name.matches("\\d{1,10}") && Long.parseLong(name) <= Integer.MAX_VALUE)) {
             throw new Failure("a broker is named by its id, not " + name);
         }
@@ -127,8 +130,8 @@ public final class KafkaConfigs extends KafkaCommand {
     }
 
     private static List<ConfigResource> resources(Admin admin, ConfigResource.Type type, @Nullable String name) {
-        if (name != null) {
-            return List.of(named(type, name));
+        if (name != null || type == ConfigResource.Type.BROKER_LOGGER) {
+            return List.of(named(type, name == null ? "" : name));
         }
         if (type == ConfigResource.Type.TOPIC) {
             return Futures.await(admin.topics()).stream()
@@ -204,9 +207,11 @@ public final class KafkaConfigs extends KafkaCommand {
     private static ConfigSource dynamic(ConfigResource resource) {
         return isDefaults(resource)
                 ? ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
-                : resource.type() == ConfigResource.Type.TOPIC
-                        ? ConfigSource.DYNAMIC_TOPIC_CONFIG
-                        : ConfigSource.DYNAMIC_BROKER_CONFIG;
+                : switch (resource.type()) {
+                    case TOPIC -> ConfigSource.DYNAMIC_TOPIC_CONFIG;
+                    case BROKER -> ConfigSource.DYNAMIC_BROKER_CONFIG;
+                    case BROKER_LOGGER -> ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
+                };
     }
 
     private static String title(ConfigResource resource) {

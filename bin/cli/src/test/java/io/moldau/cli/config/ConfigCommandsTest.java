@@ -138,6 +138,18 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void kafkaConfigsSetsAndListsLoggers() {
+        assertThat(run(KafkaConfigs::new, "--alter", "--broker-logger", "1", "--add-config", "kafka=DEBUG"))
+                .isZero();
+        assertThat(run(KafkaConfigs::new, "--describe", "--entity-type", "broker-loggers", "--entity-name", "1"))
+                .isZero();
+
+        assertThat(console.out()).contains("Dynamic configs for broker-logger 1 are:\n  kafka=DEBUG sensitive=false");
+        assertThat(run(KafkaConfigs::new, "--describe", "--entity-type", "broker-loggers"))
+                .isOne();
+    }
+
+    @Test
     void kafkaConfigsDoesNotQuoteAMalformedSetting() {
         assertThat(run(KafkaConfigs::new, "--alter", "--broker", "1", "--add-config", "ssl.key.password=a,s3cret"))
                 .isOne();

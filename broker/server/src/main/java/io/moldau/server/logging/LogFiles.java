@@ -3,14 +3,16 @@ package io.moldau.server.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.controller.cluster.StateChanges;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Distributes the log of a broker among Kafka's files: the changes of partitions into state-change.log, the
- * controller's other lines into controller.log, the audit log into kafka-authorizer.log, and all others into
+ * controller's other lines into controller.log, the audit log into kafka-authorizer.log, requests into kafka-request.log, and all others into
  * server.log. Used by one thread.
  */
 final class LogFiles extends AppenderBase<ILoggingEvent> {
@@ -23,9 +25,14 @@ final class LogFiles extends AppenderBase<ILoggingEvent> {
     private final Appender<ILoggingEvent> controller;
     private final Appender<ILoggingEvent> stateChange;
     private final Appender<ILoggingEvent> authorizer;
+    private final Function<String, Appender<ILoggingEvent>> file;
+
+    /** Opened with its first line: most brokers never write one. */
+    private @Nullable Appender<ILoggingEvent> requests;
 
     /** @param file opens a file by its name */
     LogFiles(Function<String, Appender<ILoggingEvent>> file) {
+        this.file = file;
         this.server = file.apply("server.log");
         this.controller = file.apply("controller.log");
         this.stateChange = file.apply("state-change.log");
@@ -42,6 +49,9 @@ final class LogFiles extends AppenderBase<ILoggingEvent> {
             return stateChange;
         } else if (logger.equals(Access.LOGGER)) {
             return authorizer;
+        } else if (logger.equals(Request.LOGGER)) {
+            requests = requests == null ? file.apply("kafka-request.log") : requests;
+            return requests;
         }
         return CONTROLLER.stream().anyMatch(logger::startsWith) ? controller : server;
     }
@@ -53,5 +63,8 @@ final class LogFiles extends AppenderBase<ILoggingEvent> {
         controller.stop();
         stateChange.stop();
         authorizer.stop();
+        if (requests != null) {
+            requests.stop();
+        }
     }
 }

@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import io.moldau.broker.network.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(audience == Audience.TOOL ? Level.WARN : Level.INFO);
         quieten(context);
+        // As in Kafka, DEBUG for all does not log each request.
+        context.getLogger(Request.LOGGER).setLevel(Level.WARN);
         if (audience == Audience.TOOL) {
             root.addAppender(console(context, "System.err"));
         } else {
