@@ -10,6 +10,7 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.network.authentication.LiveListeners;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -43,15 +44,14 @@ public final class Broker {
     private final BrokerPorts ports;
     private final BrokerLifecycle membership;
     private final Optional<QuorumGraph> quorum;
-    private final SecurityGraph security;
     private final ReplicationGraph replication;
     private final LogGraph logs;
     private final ControlPlane control;
     private final RelationGraph relations;
     private final SocketServer server;
+    private final LiveListeners listeners;
     private final Monitoring monitoring;
     private final List<Part> parts;
-    private volatile List<Endpoint> advertised = List.of();
 
     Broker(
             BrokerContext context,
@@ -64,7 +64,6 @@ public final class Broker {
         this.context = context;
         this.config = context.config();
         this.ports = context.ports();
-        this.security = security;
         this.membership = membership;
         this.quorum = quorum;
         this.replication = new ReplicationGraph(context, security.listeners().interBroker());
@@ -72,6 +71,16 @@ public final class Broker {
         this.logs = new LogGraph(context, feed, store, partitions);
         this.control = new ControlPlane(context, partitions, logs.replicas(), storeMetrics);
         replication.reportTo(control);
+        this.listeners = new LiveListeners(
+                security.listeners(),
+                new LiveListeners.Context(
+                        context.id(),
+                        context.configs().broker(),
+                        context.metadata(),
+                        ports.hostName(),
+                        ports.background(),
+                        context.loop(),
+                        ports.alarms()));
         this.relations = new RelationGraph(context);
         TransactionGraph transactions = new TransactionGraph(context, partitions, control);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation());
@@ -82,7 +91,7 @@ public final class Broker {
                 replication,
                 relations,
                 new JobGraph(context, partitions),
-                new ClusterGraph(context, control, security.listeners(), quorum),
+                new ClusterGraph(context, control, security.listeners(), listeners, quorum),
                 new RecordGraph(context, replication, transactions, groups),
                 logs,
                 AuditGraph.of(context, replication),
@@ -152,7 +161,7 @@ public final class Broker {
 
     /** The advertised listeners. */
     public List<Endpoint> advertised() {
-        return advertised;
+        return listeners.advertised();
     }
 
     /** The replicas on this broker, for monitoring; read each shard on its own loop. */
@@ -186,18 +195,11 @@ public final class Broker {
         return logs.open(wasMember).thenCompose(lostWrites -> listen().thenCompose(bound -> join(lostWrites)));
     }
 
-    private CompletableFuture<Void> listen() {
+    private CompletableFuture<List<Endpoint>> listen() {
         return StartupSteps.ifPresent(
                         quorum, graph -> graph.releasePort(context.configs().broker()))
-                .thenCompose(free -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), this::bind))
-                .thenAccept(bound -> advertised = bound);
-    }
-
-    private List<Endpoint> bind() {
-        server.start(security.listeners().secured());
-        return config.network().advertised().stream()
-                .map(endpoint -> endpoint.resolved(ports.hostName(), server.port(endpoint.listener())))
-                .toList();
+                .thenCompose(free -> StartupSteps.inBackground(
+                        ports.background(), ports.controllerLoop(), () -> listeners.open(server)));
     }
 
     /** @param lostWrites whether the replicas here may lack records that other brokers assume they have */
@@ -207,13 +209,15 @@ public final class Broker {
         metadata.listen(image -> logs.witness().count());
         relations.rules().start(membership, control.controller());
         BrokerNode node = new BrokerNode(
-                advertised, config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
-        return new Registration(id(), ports, membership, metadata)
-                .begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites)
-                .thenApply(live -> {
-                    logs.witness().start();
-                    return this;
-                });
+                advertised(), config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
+        Registration registration = new Registration(id(), ports, membership, metadata);
+        CompletableFuture<Void> registered =
+                registration.begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites);
+        listeners.follow(registration::advertise);
+        return registered.thenApply(live -> {
+            logs.witness().start();
+            return this;
+        });
     }
 
     /**

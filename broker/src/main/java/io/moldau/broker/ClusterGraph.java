@@ -29,13 +29,19 @@ import io.moldau.broker.metrics.AlarmMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.network.authentication.OpenListeners;
 import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.controller.store.ConfigWriter;
 import java.util.List;
 import java.util.Optional;
 
 /** The part of a broker's graph that describes the cluster to clients, and changes its settings, quotas and quorum. */
-record ClusterGraph(BrokerContext broker, ControlPlane control, Listeners listeners, Optional<QuorumGraph> quorum)
+record ClusterGraph(
+        BrokerContext broker,
+        ControlPlane control,
+        Listeners listeners,
+        OpenListeners open,
+        Optional<QuorumGraph> quorum)
         implements Part {
 
     @Override
@@ -50,7 +56,7 @@ record ClusterGraph(BrokerContext broker, ControlPlane control, Listeners listen
                 configs.broker(),
                 broker.id(),
                 metadata,
-                new SecurityChanges(listeners, ports.random(), ports.background(), broker.loop()));
+                new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()));
         Loggers loggers = new Loggers(broker.id(), ports.logLevels());
         QuorumCalls calls = quorum.map(QuorumGraph::calls).orElseGet(() -> new QuorumCalls(broker.loop(), null, null));
         return List.of(

@@ -7,6 +7,7 @@ import io.moldau.broker.metrics.NetworkMetrics;
 import io.moldau.broker.metrics.QuotaMetrics;
 import io.moldau.broker.metrics.TopicMetrics;
 import io.moldau.broker.metrics.TrafficRelations;
+import io.moldau.broker.network.HostLimits;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
@@ -34,6 +35,10 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
                 quorum.map(graph -> graph.guard(dispatcher)).orElse(dispatcher),
                 ports.heapBytes());
         quorum.ifPresent(graph -> graph.disconnectWhenCutOff(server));
+        HostLimits hosts =
+                new HostLimits(ports.security()::addressesOf, ports.background(), broker.loop(), server::limitHosts);
+        hosts.configure(broker.configs().broker().get().network());
+        broker.configs().broker().listen(changed -> hosts.configure(changed.network()));
         ApiMetrics apis = new ApiMetrics(server.metrics(), table);
         TopicMetrics topics = new TopicMetrics(partitions.metrics(), table);
         table.onTick(apis::update);

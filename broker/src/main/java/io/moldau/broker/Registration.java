@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.config.Endpoint;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.membership.BrokerLifecycle;
@@ -10,7 +11,9 @@ import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.StoreError;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.runtime.Alarm;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * This broker's registration in the cluster, which each session with the metadata store renews. On the controller loop.
@@ -30,6 +33,8 @@ final class Registration {
 
     /** Whether the local replicas may lack records that other brokers assume they have. */
     private boolean lostWrites;
+
+    private Consumer<List<Endpoint>> advertise = endpoints -> {};
 
     Registration(int brokerId, BrokerPorts ports, BrokerLifecycle membership, MetadataCache metadata) {
         this.brokerId = brokerId;
@@ -55,6 +60,7 @@ final class Registration {
                 node.withHolds(ports.holds()),
                 (long) sessionTimeoutMs + GRACE_MS,
                 ports.alarms());
+        advertise = registrar::advertise;
         metadata.listen(image -> {
             checkController(image.controllerId());
             if (image.isLive(brokerId)) {
@@ -87,6 +93,11 @@ final class Registration {
         if (!live.completeExceptionally(new StartupException(problem + ". " + InterBrokerProtocol.REMEDY))) {
             ports.alarms().raise(OLD_CONTROLLER, Alarm.Level.WARNING, problem, InterBrokerProtocol.REMEDY + ".");
         }
+    }
+
+    /** Changes the advertised listeners; after {@link #begin}. */
+    void advertise(List<Endpoint> endpoints) {
+        advertise.accept(endpoints);
     }
 
     private void onRegistered(Outcome<BrokerRegistration> registered, ControlPlane control) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) implements Part {
 
-    /** Loads certificates, credentials and ACLs, and keeps them current; on the controller loop. */
+    /** Loads certificates, credentials and ACLs, and keeps the latter two current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
         BrokerConfig config = configs.broker().get();
         AclFeed acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
@@ -58,12 +58,8 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
                         ports.background(),
                         ports.controllerLoop(),
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
-                .thenCombine(read(feeds, membership), (listeners, read) -> {
-                    Runnable reload =
-                            listeners.keepCurrent(configs.broker(), ports.background(), ports.controllerLoop());
-                    configs.broker().listen(changed -> reload.run());
-                    return new SecurityGraph(listeners, acls, handlers);
-                });
+                .thenCombine(
+                        read(feeds, membership), (listeners, read) -> new SecurityGraph(listeners, acls, handlers));
     }
 
     /** Starts feeds; completes when each has succeeded once. */

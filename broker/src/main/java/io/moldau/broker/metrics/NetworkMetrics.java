@@ -8,8 +8,10 @@ import io.moldau.broker.network.SocketServer;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.runtime.Loop;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -48,13 +50,17 @@ public final class NetworkMetrics {
         table.addShare(table.server("KafkaRequestHandlerPool").name("RequestHandlerAvgIdlePercent"), idle::idleNs);
         noQueues(table.group("kafka.network", "RequestChannel"), loops.size());
         MetricGroup connections = table.server("socket-server-metrics");
-        server.metrics()
+        Set<List<Object>> added = new HashSet<>();
+        Runnable addListeners = () -> server.metrics().stream()
+                .filter(each -> added.add(List.of(each.listener(), each.loop())))
                 .forEach(each -> connections.attributes(
                         connections(each, idle, table),
                         "listener",
                         each.listener(),
                         "networkProcessor",
                         Integer.toString(each.loop())));
+        addListeners.run();
+        table.onTick(addListeners);
     }
 
     private static void parkedRequests(SocketServer server, MetricTable table) {

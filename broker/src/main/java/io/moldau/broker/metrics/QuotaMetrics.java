@@ -24,13 +24,16 @@ public final class QuotaMetrics {
     private static final double PERCENT_PER_NANO = 1 / ClientQuotas.NANOS_PER_PERCENT;
 
     private final ClientQuotas quotas;
+    private final ConnectionRates rates;
     private final MetricTable table;
+    private final Set<String> listeners = new HashSet<>();
 
     /** The MBean name of each registered bucket. */
     private final Map<TokenBucket, MetricName> beans = new HashMap<>();
 
     public QuotaMetrics(ClientQuotas quotas, ConnectionRates rates, MetricTable table) {
         this.quotas = quotas;
+        this.rates = rates;
         this.table = table;
         for (QuotaType type : List.of(QuotaType.PRODUCE, QuotaType.FETCH, QuotaType.CONTROLLER_MUTATION)) {
             group(type).attributes(muted(type));
@@ -40,7 +43,15 @@ public final class QuotaMetrics {
                         muted(QuotaType.REQUEST).perSecond("exempt-request-time", quotas::exemptNs, PERCENT_PER_NANO));
         MetricGroup connections = group(QuotaType.CONNECTION);
         connections.attributes(rate("broker-connection-accept-rate", rates.ofBroker(), 1));
+        addListeners();
+    }
+
+    private void addListeners() {
+        MetricGroup connections = group(QuotaType.CONNECTION);
         rates.ofListeners().forEach((listener, listenerRates) -> {
+            if (!listeners.add(listener)) {
+                return;
+            }
             ThrottleTimes pauses = listenerRates.accepted().throttles();
             connections.attributes(
                     attributes(QuotaType.CONNECTION, listenerRates.accepted())
@@ -60,8 +71,9 @@ public final class QuotaMetrics {
         });
     }
 
-    /** Adds the MBeans of new buckets, and removes those of buckets that are gone. */
+    /** Adds the MBeans of new listeners and buckets, and removes those of buckets that are gone. */
     public void update() {
+        addListeners();
         Set<TokenBucket> gone = new HashSet<>(beans.keySet());
         Set<MetricName> names = new HashSet<>(beans.values());
         for (QuotaType type : QuotaType.values()) {

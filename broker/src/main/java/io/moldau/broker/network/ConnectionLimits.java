@@ -3,6 +3,7 @@ package io.moldau.broker.network;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.QuotaConfig;
 import java.net.InetAddress;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,10 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class ConnectionLimits {
 
-    /** Decides which listeners only brokers use: a stored change of the listeners takes effect at the next start. */
+    /** Decides which listeners only brokers use: a connection must leave the count that it has entered. */
     private final NetworkConfig atStart;
 
     private volatile NetworkConfig config;
+    private volatile Map<String, Integer> ofHosts = Map.of();
     private final AtomicInteger total = new AtomicInteger();
     private final AtomicInteger ofClients = new AtomicInteger();
     private final ConcurrentMap<String, Integer> perListener = new ConcurrentHashMap<>();
@@ -33,6 +35,11 @@ final class ConnectionLimits {
         config = changed;
     }
 
+    /** Applies these limits, by address, of the hosts that the configuration names. */
+    void limitHosts(Map<String, Integer> byAddress) {
+        ofHosts = byAddress;
+    }
+
     /** Counts a connection; returns false, and counts nothing, if it exceeds a limit. */
     boolean admit(InetAddress address, String listener) {
         total.incrementAndGet();
@@ -41,7 +48,9 @@ final class ConnectionLimits {
         int ofAddress = perAddress.merge(address, 1, Integer::sum);
         if (clients > config.maxConnections()
                 || ofListener > config.quotas().listenerConnections().getOrDefault(listener, QuotaConfig.UNLIMITED)
-                || ofAddress > config.maxConnectionsOf(address.getHostAddress())) {
+                || ofAddress
+                        > ofHosts.getOrDefault(
+                                address.getHostAddress(), config.maxConnectionsOf(address.getHostAddress()))) {
             release(address, listener);
             return false;
         }

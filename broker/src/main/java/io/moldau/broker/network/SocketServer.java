@@ -14,12 +14,12 @@ import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.Transport;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The broker's listeners and their common limits. The thread that starts and stops the broker starts and closes them;
+ * The broker's listeners and their common limits. One thread at a time starts and unbinds them;
  * connections belong to the transport's loops.
  */
 public final class SocketServer {
@@ -56,8 +56,11 @@ public final class SocketServer {
 
     private final AtomicBoolean checkingMemory = new AtomicBoolean();
     private final long heapBytes;
-    private final List<ListenerMetrics> metrics;
-    private final Map<String, Transport.Listener> bound = new LinkedHashMap<>();
+
+    /** Of every listener that was ever open, so that no count falls. */
+    private final List<ListenerMetrics> metrics = new CopyOnWriteArrayList<>();
+
+    private final Map<String, Transport.Listener> bound = new ConcurrentHashMap<>();
     private final AtomicLong accepted = new AtomicLong();
 
     /** The open connections, by their number in the order of acceptance. */
@@ -88,15 +91,21 @@ public final class SocketServer {
         this.rates = new ConnectionRates(config, quotas);
         this.loops = loops;
         this.heapBytes = heapBytes;
-        this.metrics = config.listeners().stream()
-                .flatMap(endpoint -> IntStream.range(0, loops.size())
-                        .mapToObj(loop -> new ListenerMetrics(endpoint.listener(), loop)))
-                .toList();
+        config.listeners().forEach(endpoint -> measure(endpoint.listener()));
         long memoryBytes = requestMemory(config, heapBytes);
         this.memory = new RequestMemory(memoryBytes, this::checkMemory);
         this.brokerMemory = config.isForBrokersAlone(config.interBrokerListener())
                 ? new RequestMemory(Math.max(memoryBytes / 4, config.maxRequestBytes()), this::checkMemory)
                 : memory;
+    }
+
+    private void measure(String listener) {
+        if (metrics.stream().noneMatch(each -> each.listener().equals(listener))) {
+            metrics.addAll(IntStream.range(0, loops.size())
+                    .mapToObj(loop -> new ListenerMetrics(listener, loop))
+                    .toList());
+        }
+        rates.add(listener);
     }
 
     /** A quarter of the heap, but at least one request of the largest size. */
@@ -110,13 +119,13 @@ public final class SocketServer {
      * Binds every listener; connections are accepted from now on. Blocks: not for loops.
      *
      * @param secured by name, every listener whose protocol is not PLAINTEXT
-     * @throws java.io.UncheckedIOException if an address cannot be bound; the other listeners are closed again
+     * @throws java.io.UncheckedIOException if an address cannot be bound; the others of these listeners are closed again
      */
     public void start(Map<String, ListenerSecurity> secured) {
         start(config.listeners(), secured);
     }
 
-    /** The same for some of the listeners. */
+    /** The same for some listeners, also while others are open. */
     public void start(List<Endpoint> listeners, Map<String, ListenerSecurity> secured) {
         try {
             for (Endpoint endpoint : listeners) {
@@ -129,6 +138,7 @@ public final class SocketServer {
                         config.receiveBufferBytes(),
                         memoryOf(endpoint.listener()),
                         security.tls());
+                measure(endpoint.listener());
                 List<Authenticator.Listener> byLoop = byLoop(endpoint.listener(), security, options);
                 Transport.Listener listener = transport.listen(
                         endpoint.host(),
@@ -140,9 +150,41 @@ public final class SocketServer {
                 LOG.info("listening on {}", endpoint.resolved(() -> "*", listener.port()));
             }
         } catch (RuntimeException e) {
-            unbind();
+            unbind(listeners);
             throw e;
         }
+        if (limitMs != null) {
+            unbind(); // the server has closed meanwhile
+        }
+    }
+
+    /**
+     * Binds an address and releases it, without accepting a connection. Blocks.
+     *
+     * @throws java.io.UncheckedIOException if it cannot be bound
+     */
+    public void tryBinding(Endpoint endpoint) {
+        transport
+                .listen(endpoint.host(), endpoint.port(), 1, ConnectionOptions.defaults(), (peer, loop) -> null)
+                .close();
+    }
+
+    /** Releases the ports of those of these listeners that are bound; open connections stay. */
+    public void unbind(List<Endpoint> listeners) {
+        for (Endpoint endpoint : listeners) {
+            Transport.Listener listener = bound.remove(endpoint.listener());
+            if (listener != null) {
+                listener.close();
+                LOG.info("no longer listening on {}", endpoint.resolved(() -> "*", endpoint.port()));
+            }
+        }
+    }
+
+    /** Closes each connection of these listeners when its requests are answered, or after {@code waitMs}. Any thread. */
+    public void disconnect(List<String> listeners, long waitMs) {
+        connections.values().stream()
+                .filter(connection -> listeners.contains(connection.metrics().listener()))
+                .forEach(connection -> connection.loop().execute(() -> connection.shutDown(waitMs)));
     }
 
     /** Releases the ports; open connections stay. */
@@ -160,6 +202,11 @@ public final class SocketServer {
     public void limitTo(NetworkConfig changed) {
         limits.configure(changed);
         rates.configure(changed);
+    }
+
+    /** Applies the limits that {@link HostLimits} has resolved. Any thread may call. */
+    public void limitHosts(Map<String, Integer> byAddress) {
+        limits.limitHosts(byAddress);
     }
 
     /** The quotas of clients, to which the caller must pass the stored settings. */
@@ -220,7 +267,7 @@ public final class SocketServer {
                 .sum();
     }
 
-    /** The metrics of each listener and loop. */
+    /** The metrics of each listener and loop; the list grows when a listener is added. */
     public List<ListenerMetrics> metrics() {
         return metrics;
     }

@@ -1,6 +1,5 @@
 package io.moldau.broker.quota;
 
-import io.moldau.config.Endpoint;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.QuotaConfig;
 import io.moldau.config.QuotaType;
@@ -8,7 +7,7 @@ import io.moldau.protocol.transport.Admission;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Limits the rate of new connections (KIP-612). Above the limit of the broker or of a listener, the listener pauses and
@@ -19,7 +18,7 @@ public final class ConnectionRates {
 
     private final ClientQuotas quotas;
     private final TokenBucket broker;
-    private final Map<String, OfListener> listeners;
+    private final Map<String, OfListener> listeners = new ConcurrentHashMap<>();
     private volatile NetworkConfig config;
 
     /**
@@ -35,10 +34,13 @@ public final class ConnectionRates {
         this.config = config;
         this.quotas = quotas;
         this.broker = new TokenBucket(quotas.clock());
-        this.listeners = config.listeners().stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        Endpoint::listener,
-                        endpoint -> new OfListener(new TokenBucket(quotas.clock()), new ThrottleTimes())));
+        config.listeners().forEach(endpoint -> add(endpoint.listener()));
+    }
+
+    /** Counts the connections of a listener from now on, unless it does already. */
+    public void add(String listener) {
+        listeners.computeIfAbsent(
+                listener, name -> new OfListener(new TokenBucket(quotas.clock()), new ThrottleTimes()));
     }
 
     /** Applies other limits from now on. */

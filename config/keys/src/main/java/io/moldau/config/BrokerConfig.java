@@ -50,17 +50,16 @@ public record BrokerConfig(
             validation.problem("process.roles: Moldau has no such roles; remove the key and set zookeeper.connect or"
                     + " quorum.voters, or leave all out for an embedded ZooKeeper");
         }
-        BrokerConfig config = of(settings, settings, validation);
+        BrokerConfig config = of(settings, validation);
         config.contradiction().ifPresent(validation::problem);
         validation.throwIfRefused();
         return config;
     }
 
-    /** @param shown all settings, for DescribeConfigs; {@code settings} lacks those that cannot take effect */
-    private static BrokerConfig of(Settings shown, Settings settings, ConfigValidation validation) {
+    private static BrokerConfig of(Settings settings, ConfigValidation validation) {
         NetworkConfig network = NetworkConfig.of(settings, validation);
         return new BrokerConfig(
-                shown,
+                settings,
                 brokerId(settings, validation),
                 settings.findString("broker.rack"),
                 ZooKeeperConfig.of(settings, validation),
@@ -121,21 +120,24 @@ public record BrokerConfig(
 
     /**
      * This configuration with the dynamic settings that the cluster stores. A stored setting never causes an error:
-     * invalid ones are left out, and listeners that contradict each other take no effect until the broker restarts;
+     * invalid ones are left out, and so are listeners that contradict each other or the properties;
      * topic defaults with a {@link #contradiction} do take effect.
      *
      * @param ignored receives one line for each setting that is left out or takes no effect for such a reason
      */
     public BrokerConfig withOverrides(BrokerOverrides overrides, Consumer<String> ignored) {
         BrokerOverrides valid = overrides.valid(ignored);
-        Settings all = settings.withOverrides(valid);
+        BrokerOverrides.unsupportedIn(valid.own()).forEach(ignored);
+        BrokerOverrides.unsupportedIn(valid.defaults()).forEach(ignored);
         ConfigValidation validation = new ConfigValidation();
-        BrokerConfig config = of(all, all, validation);
+        BrokerConfig config = of(settings.withOverrides(valid), validation);
         if (validation.clean()) {
             return config;
         }
         validation.problems().forEach(ignored);
-        return of(all, settings.withOverrides(valid.atOnce()), new ConfigValidation());
+        ConfigValidation others = new ConfigValidation();
+        BrokerConfig without = of(settings.withOverrides(valid.withoutEndpoints()), others);
+        return others.problems().containsAll(validation.problems()) ? config : without;
     }
 
     /**

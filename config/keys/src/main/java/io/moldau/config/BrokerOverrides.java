@@ -1,11 +1,15 @@
 package io.moldau.config;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * A broker's dynamic settings, which override its properties file (KIP-226). Immutable.
@@ -17,6 +21,23 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
 
     /** No dynamic settings. */
     public static final BrokerOverrides NONE = new BrokerOverrides(Map.of(), Map.of());
+
+    private static final Set<String> ENDPOINTS =
+            Set.of("listeners", "advertised.listeners", "listener.security.protocol.map");
+
+    private static final Pattern STORES = Pattern.compile("ssl\\.(keystore\\.|truststore\\.|key\\.password).*");
+
+    private static final Pattern SECURITY = Pattern.compile(
+            "(ssl|sasl)\\..*|connections\\.max\\.reauth\\.ms|connection\\.failed\\.authentication\\.delay\\.ms");
+
+    /** One entry of JAAS, for a module that loads no class, reads no file and opens no connection. */
+    private static final Pattern HARMLESS_JAAS = Pattern.compile(
+            "\\s*+org\\.apache\\.kafka\\.common\\.security\\.(?:plain\\.Plain|scram\\.Scram)LoginModule\\s++\\w++"
+                    + "(?:\\s++[\\w.$-]++\\s*+=\\s*+(?:[\\w.$-]++|\"(?:[^\"\\\\\\r\\n]++|\\\\[\"\\\\])*+\"))*+\\s*+;\\s*+");
+
+    /** Kafka applies these at run time, and Moldau has nothing in their place. */
+    private static final Set<String> NOT_APPLIED =
+            Set.of("metric.reporters", "ssl.secure.random.implementation", "sasl.kerberos.kinit.cmd");
 
     public BrokerOverrides {
         own = Map.copyOf(own);
@@ -32,10 +53,14 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
      */
     public static Optional<String> problemOf(String name, String value, boolean forAll) {
         ConfigKey key = KeyTable.broker().find(name);
-        if (name.endsWith("sasl.jaas.config")) {
+        if (name.endsWith("sasl.jaas.config") && !HARMLESS_JAAS.matcher(value).matches()) {
             // CVE-2025-27819
-            return Optional.of(name + ": no client may choose login modules; set it in the broker's properties file");
-        } else if (key != null && name.startsWith("ssl.") && key.effect() == KeyEffect.AT_ONCE) {
+            return Optional.of(name + ": no client may choose login modules other than one PlainLoginModule or"
+                    + " ScramLoginModule, with values in double quotes; set it in the broker's properties file");
+        } else if (key != null && baseOf(name).endsWith(".endpoint.url")) {
+            // CVE-2025-27817
+            return Optional.of(name + ": no client may choose what a broker reads; set it in its properties file");
+        } else if (key != null && STORES.matcher(name).matches()) {
             return Optional.of(name + ": changes for one listener at a time, as listener.name.<listener>." + name);
         }
         return settingProblem(name, value, forAll)
@@ -46,9 +71,11 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
         ConfigKey key = KeyTable.broker().find(name);
         if (key == null) {
             return Optional.empty();
-        } else if (key.scope() == UpdateScope.READ_ONLY) {
+        }
+        boolean isOfOneListener = !baseOf(name).equals(name) && isReadOnOpening(name);
+        if (key.scope() == UpdateScope.READ_ONLY && !isOfOneListener) {
             return Optional.of(name + ": a change takes a restart; set it in the broker's properties file");
-        } else if (forAll && key.scope() == UpdateScope.PER_BROKER) {
+        } else if (forAll && (key.scope() == UpdateScope.PER_BROKER || isOfOneListener)) {
             return Optional.of(name + ": applies to a single broker, and cannot be set for all");
         }
         try {
@@ -59,9 +86,52 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
         }
     }
 
+    /** The key itself, without the prefix of a listener. */
+    private static String baseOf(String name) {
+        ConfigKey key = KeyTable.broker().find(name);
+        return key == null || KeyTable.broker().has(name)
+                ? name
+                : key.fallbacks().get(0).name();
+    }
+
+    /** Whether a listener reads this key of TLS or SASL once, when it opens. The name may have a listener's prefix. */
+    public static boolean isReadOnOpening(String name) {
+        String base = baseOf(name);
+        return KeyTable.broker().has(base)
+                && SECURITY.matcher(base).matches()
+                && !STORES.matcher(base).matches();
+    }
+
+    /** Whether a change of this key opens, closes or advertises listeners. */
+    public static boolean isOfListeners(String name) {
+        return ENDPOINTS.contains(name) || isReadOnOpening(name);
+    }
+
+    /**
+     * One line for each of these valid settings that asks for something that Kafka would begin to do, and Moldau does
+     * not. Thread counts are not among them: they change nothing that a client sees.
+     */
+    static List<String> unsupportedIn(Map<String, String> settings) {
+        List<String> found = new ArrayList<>();
+        new TreeMap<>(settings).forEach((name, value) -> {
+            String base = baseOf(name);
+            String asked = value.replace("org.apache.kafka.common.metrics.JmxReporter", "");
+            if (NOT_APPLIED.contains(base) && !KeyTable.broker().get(base).isDefault(asked)) {
+                found.add(name + "=" + value + ": would have no effect in Moldau");
+            }
+        });
+        return found;
+    }
+
     /** Why a stored setting has no effect on a running broker; empty if it takes effect at once. */
     public static Optional<String> caveatOf(String name) {
-        return switch (KeyTable.broker().findOrUnknown(name).effect()) {
+        KeyEffect effect = KeyTable.broker().findOrUnknown(name).effect();
+        if (effect == KeyEffect.AT_START
+                && isReadOnOpening(name)
+                && !baseOf(name).equals(name)) {
+            return Optional.empty();
+        }
+        return switch (effect) {
             case NONE, REFUSED -> Optional.of(name + " is stored, and has no effect in Moldau");
             case FROM_FILE ->
                 Optional.of(name
@@ -85,15 +155,11 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
         }
     }
 
-    /** Only the settings that take effect at once. */
-    BrokerOverrides atOnce() {
-        return new BrokerOverrides(atOnce(own), atOnce(defaults));
-    }
-
-    private static Map<String, String> atOnce(Map<String, String> values) {
-        Map<String, String> some = new HashMap<>(values);
-        some.keySet().removeIf(name -> caveatOf(name).isPresent());
-        return some;
+    /** Without the settings that name the listeners. */
+    BrokerOverrides withoutEndpoints() {
+        Map<String, String> others = new HashMap<>(own);
+        others.keySet().removeAll(ENDPOINTS);
+        return new BrokerOverrides(others, defaults);
     }
 
     /** Only the settings that are allowed here and have a valid value. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxQueuedRequestBytes limit on the bytes of requests in progress; -1 derives it from the heap
  * @param sendBufferBytes SO_SNDBUF, -1 for the system's default
  * @param receiveBufferBytes SO_RCVBUF, -1 for the system's default
- * @param maxConnectionsPerIpOverrides limits for individual IP addresses, in the form of {@link java.net.InetAddress}
+ * @param maxConnectionsPerIpOverrides limits for individual hosts, by IP address or by name
  */
 public record NetworkConfig(
         List<Endpoint> listeners,
@@ -55,6 +55,13 @@ public record NetworkConfig(
     /** The maximum number of open connections from {@code address}. */
     public int maxConnectionsOf(String address) {
         return maxConnectionsPerIpOverrides.getOrDefault(address, maxConnectionsPerIp);
+    }
+
+    /** Those of {@link #maxConnectionsPerIpOverrides} that name a host, or write an address in a short form. */
+    public Map<String, Integer> maxConnectionsByHostName() {
+        Map<String, Integer> named = new HashMap<>(maxConnectionsPerIpOverrides);
+        named.keySet().removeIf(host -> ADDRESS.matcher(host).matches());
+        return named;
     }
 
     /** Whether brokers connect to each other through this listener; clients may use it as well. */
@@ -106,11 +113,6 @@ public record NetworkConfig(
             try {
                 String address = pair.substring(0, colon).trim();
                 limits.put(address, Integer.valueOf(pair.substring(colon + 1).trim()));
-                if (!ADDRESS.matcher(address).matches()) {
-                    validation.warning(
-                            "max.connections.per.ip.overrides=" + pair + ": has no effect, as host names are not"
-                                    + " resolved; write the address in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1");
-                }
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
                 validation.problem("max.connections.per.ip.overrides=" + pair + ": must be host:limit");
             }

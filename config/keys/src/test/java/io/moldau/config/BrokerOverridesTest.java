@@ -121,6 +121,12 @@ class BrokerOverridesTest {
             ssl.key.password                  | x    | false | ssl.key.password: changes for one listener at a time
             listener.name.x.ssl.key.password  | x    | true  | listener.name.x.ssl.key.password: applies to a single broker
             listener.name.x.plain.sasl.jaas.config | x | false | listener.name.x.plain.sasl.jaas.config: no client may choose login modules
+            listener.name.x.plain.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b;\\"c"; | false |
+            listener.name.x.plain.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required; a.B required; | false | listener.name.x.plain.sasl.jaas.config: no client
+            listener.name.x.gssapi.sasl.jaas.config | com.sun.security.auth.module.Krb5LoginModule required; | false | listener.name.x.gssapi.sasl.jaas.config: no client
+            listener.name.x.ssl.principal.mapping.rules | DEFAULT | false |
+            listener.name.x.ssl.principal.mapping.rules | DEFAULT | true  | listener.name.x.ssl.principal.mapping.rules: applies to a single broker
+            ssl.principal.mapping.rules       | DEFAULT | false | ssl.principal.mapping.rules: a change takes a restart
             principal.builder.class           | x    | false | principal.builder.class=x: Moldau loads no plug-ins
             listener.name.x.ssl.protocol      | x    | true  | listener.name.x.ssl.protocol: applies to a single broker
             """)
@@ -142,7 +148,10 @@ class BrokerOverridesTest {
         "num.io.threads, has no effect in Moldau",
         "my.plugin.colour, has no effect in Moldau",
         "num.network.threads, properties file alone",
-        "listeners, until the broker restarts",
+        "num.recovery.threads.per.data.dir, until the broker restarts",
+        "listeners,",
+        "transaction.partition.verification.enable,",
+        "listener.name.x.ssl.principal.mapping.rules,",
     })
     void reportsStoredSettingsWithoutEffect(String name, String caveat) {
         if (caveat == null) {
@@ -191,15 +200,24 @@ class BrokerOverridesTest {
     }
 
     @Test
-    void invalidStoredListenersAreDescribedButTakeNoEffect() {
+    void invalidStoredListenersAreNeitherDescribedNorInForce() {
         List<String> ignored = new ArrayList<>();
         Map<String, String> stored = Map.of("listeners", "SSL://:9", "log.segment.bytes", "77");
 
         BrokerConfig config = PROPERTIES.withOverrides(new BrokerOverrides(stored, Map.of()), ignored::add);
 
-        assertThat(entry(config, "listeners").value()).isEqualTo("SSL://:9");
+        assertThat(entry(config, "listeners").value()).isEqualTo("PLAINTEXT://:9092");
         assertThat(config.network().listeners()).hasToString("[PLAINTEXT://:9092]");
         assertThat(TopicConfig.of(Map.of(), config).segments().maxBytes()).isEqualTo(77);
         assertThat(ignored).isNotEmpty().first().asString().contains("no advertised listener");
+    }
+
+    @Test
+    void whatKafkaWouldApplyAndMoldauDoesNotIsNamed() {
+        assertThat(BrokerOverrides.unsupportedIn(Map.of("metric.reporters", "a.B", "num.io.threads", "9")))
+                .containsExactly("metric.reporters=a.B: would have no effect in Moldau");
+        assertThat(BrokerOverrides.unsupportedIn(
+                        Map.of("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter")))
+                .isEmpty();
     }
 }

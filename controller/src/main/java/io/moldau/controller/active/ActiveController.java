@@ -64,6 +64,7 @@ final class ActiveController implements Publisher.Listener {
     private final OfflineReplicas offlineReplicas;
     private final TopicWatcher topicWatcher;
     private final Suspects suspects;
+    private final AddressWatches addresses;
     private boolean ready;
 
     /**
@@ -108,6 +109,7 @@ final class ActiveController implements Publisher.Listener {
         this.topicWatcher =
                 new TopicWatcher(context, reads, decisions, logEnds, this::onTopicsAdopted, this::abortEpoch);
         this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::readBrokers);
+        this.addresses = new AddressWatches(reads, this::readBrokers);
     }
 
     Decisions decisions() {
@@ -243,7 +245,7 @@ final class ActiveController implements Publisher.Listener {
     @Override
     public void onRefused(BrokerRegistration broker) {
         BrokerRegistration known = decisions.image().brokers().get(broker.id());
-        if (!lifetime.hasEnded() && known != null && known.epoch() == broker.epoch() && suspects.add(broker)) {
+        if (!lifetime.hasEnded() && known != null && known.epoch() == broker.epoch() && suspects.add(known)) {
             updateBrokers("broker " + broker.id() + " refuses connections", ClusterImage::brokers, () -> {});
         }
     }
@@ -324,6 +326,7 @@ final class ActiveController implements Publisher.Listener {
     private void readBrokers(Runnable watch) {
         BrokerReader.read(context.store(), watch, reads.then(registered -> {
             suspects.onRegistered(registered);
+            addresses.onRegistered(registered);
             updateBrokers("brokers " + registered.keySet(), image -> registered, () -> {
                 topicWatcher.recheck();
                 reassignments.grow(context.replicationFactors());

@@ -3,6 +3,7 @@ package io.moldau.controller.active;
 import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterChange.BrokerAppeared;
 import io.moldau.controller.cluster.ClusterChange.BrokerGone;
+import io.moldau.controller.cluster.ClusterChange.BrokerReaddressed;
 import io.moldau.controller.cluster.ClusterChange.BrokerShuttingDown;
 import io.moldau.controller.cluster.ClusterChange.DeletionRequested;
 import io.moldau.controller.cluster.ClusterChange.IsrSet;
@@ -57,6 +58,11 @@ final class StateChangeLog {
                     "broker {} is live, broker epoch {}",
                     appeared.broker().id(),
                     appeared.broker().epoch());
+        } else if (change instanceof BrokerReaddressed changed) {
+            LOG.info(
+                    "broker {} advertises {}",
+                    changed.broker().id(),
+                    changed.broker().endpoints());
         } else if (change instanceof BrokerGone gone) {
             LOG.info("broker {} is gone", gone.brokerId());
         } else if (change instanceof BrokerShuttingDown stopping) {

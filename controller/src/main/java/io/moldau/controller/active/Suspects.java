@@ -87,7 +87,7 @@ final class Suspects {
         }
     }
 
-    /** Removes the brokers whose registration ended or was replaced. */
+    /** Removes the brokers whose registration ended, was replaced, or has other addresses. */
     void onRegistered(Map<Integer, BrokerRegistration> registered) {
         suspects.values().removeIf(suspect -> !isRegistered(suspect, registered));
     }
@@ -103,7 +103,7 @@ final class Suspects {
 
     private static boolean isRegistered(BrokerRegistration suspect, Map<Integer, BrokerRegistration> registered) {
         BrokerRegistration now = registered.get(suspect.id());
-        return now != null && now.epoch() == suspect.epoch();
+        return now != null && now.epoch() == suspect.epoch() && now.endpoints().equals(suspect.endpoints());
     }
 
     private void probeLater(BrokerRegistration broker) {

@@ -14,6 +14,9 @@ public sealed interface ClusterChange {
     /** A broker registered, or its registration was replaced. */
     record BrokerAppeared(BrokerRegistration broker) implements ClusterChange {}
 
+    /** A live broker advertises other listeners, in the same broker epoch. */
+    record BrokerReaddressed(BrokerRegistration broker) implements ClusterChange {}
+
     /** A broker's registration ended, or the broker refuses connections. */
     record BrokerGone(int brokerId) implements ClusterChange {}
 

@@ -3,6 +3,7 @@ package io.moldau.controller.cluster;
 import io.moldau.controller.cluster.ClusterChange.AssignmentStored;
 import io.moldau.controller.cluster.ClusterChange.BrokerAppeared;
 import io.moldau.controller.cluster.ClusterChange.BrokerGone;
+import io.moldau.controller.cluster.ClusterChange.BrokerReaddressed;
 import io.moldau.controller.cluster.ClusterChange.BrokerShuttingDown;
 import io.moldau.controller.cluster.ClusterChange.ConfigRemoved;
 import io.moldau.controller.cluster.ClusterChange.ConfigSet;
@@ -168,6 +169,8 @@ public record ClusterImage(
         } else if (change instanceof BrokerAppeared appeared) {
             int id = appeared.broker().id();
             return withBrokers(brokers.plus(id, appeared.broker()), shuttingDown.minus(id), offline.minus(id));
+        } else if (change instanceof BrokerReaddressed changed) {
+            return withBrokers(brokers.plus(changed.broker().id(), changed.broker()), shuttingDown, offline);
         } else if (change instanceof BrokerGone gone) {
             int id = gone.brokerId();
             return withBrokers(brokers.minus(id), shuttingDown.minus(id), offline.minus(id));

@@ -83,12 +83,20 @@ public final class BrokerRegistrar {
     public void clearLostWrites() {
         if (node.lostWrites()) {
             node = node.withoutLostWrites();
-            clear(attempt);
+            LOG.info("broker {}: the controller knows of its lost writes, clears the mark", brokerId);
+            rewrite(attempt);
         }
     }
 
-    /** Tries until it succeeds, or until another registration begins, which has no such mark. */
-    private void clear(int registration) {
+    /** Changes the advertised listeners in the registration, which keeps its broker epoch, and in all later ones. */
+    public void advertise(List<Endpoint> endpoints) {
+        LOG.info("broker {} advertises {}", brokerId, endpoints);
+        node = node.withEndpoints(endpoints);
+        rewrite(attempt);
+    }
+
+    /** Tries until it succeeds, or until another registration begins, which writes the node anew. */
+    private void rewrite(int registration) {
         String path = StorePaths.broker(brokerId);
         store.read(path, read -> {
             boolean gone = read.isDone()
@@ -98,25 +106,23 @@ public final class BrokerRegistrar {
             if (registration != attempt || gone) {
                 return;
             } else if (!read.isDone()) {
-                clearLater(registration, read);
+                rewriteLater(registration, read);
                 return;
             }
             int version = read.value().orElseThrow().version();
             store.commit(List.of(StoreOp.set(path, node.encode(), version)), written -> {
-                if (written.isDone()) {
-                    LOG.info("broker {}: the controller knows of its lost writes, clears the mark", brokerId);
-                } else {
-                    clearLater(registration, written);
+                if (!written.isDone()) {
+                    rewriteLater(registration, written);
                 }
             });
         });
     }
 
-    private void clearLater(int registration, Outcome<?> refusal) {
-        LOG.warn("broker {}: cannot clear the mark of lost writes yet: {}", brokerId, refusal);
+    private void rewriteLater(int registration, Outcome<?> refusal) {
+        LOG.warn("broker {}: cannot change its registration yet: {}", brokerId, refusal);
         loop.schedule(RETRY_MS, () -> {
             if (registration == attempt) {
-                clear(registration);
+                rewrite(registration);
             }
         });
     }
@@ -217,6 +223,9 @@ public final class BrokerRegistrar {
                 LOG.info("registered broker {} at {} with epoch {}", brokerId, endpoints, holder.czxid());
                 alarms.clear(NOT_REGISTERED);
                 holding = true;
+                if (!endpoints.equals(node.endpoints())) {
+                    rewrite(number); // they have changed while the node was being created
+                }
                 end(registered);
             } else if (ours || (registered.isDone() && isOrphan(holder, endpoints))) {
                 LOG.info("broker {} replaces the registration of its killed process", brokerId);

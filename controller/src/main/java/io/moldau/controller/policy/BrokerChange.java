@@ -4,6 +4,7 @@ import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange;
 import io.moldau.controller.cluster.ClusterChange.BrokerAppeared;
 import io.moldau.controller.cluster.ClusterChange.BrokerGone;
+import io.moldau.controller.cluster.ClusterChange.BrokerReaddressed;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.protocol.api.TopicPartition;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides on brokers that registered or whose registration ended. A broker with a new registration was gone in
+ * Decides on brokers that registered, changed their addresses, or whose registration ended. A broker with a new registration was gone in
  * between, however briefly, so the decision removes the old registration before it adds the new one.
  */
 public final class BrokerChange {
@@ -34,10 +35,13 @@ public final class BrokerChange {
             }
         }
         List<BrokerRegistration> appeared = new ArrayList<>();
+        List<ClusterChange> readdressed = new ArrayList<>(0);
         for (BrokerRegistration now : live.values()) {
             BrokerRegistration known = image.brokers().get(now.id());
             if (known == null || known.epoch() != now.epoch()) {
                 appeared.add(now);
+            } else if (!known.endpoints().equals(now.endpoints())) {
+                readdressed.add(new BrokerReaddressed(now));
             }
         }
         Decision.Builder builder = new Decision.Builder();
@@ -49,6 +53,7 @@ public final class BrokerChange {
             }
         }
         apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList());
+        readdressed.forEach(builder::change);
         return builder.answer(withoutIsr);
     }
 

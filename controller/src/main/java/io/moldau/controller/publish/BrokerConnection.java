@@ -36,7 +36,8 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConnection.class);
 
-    private final BrokerRegistration broker;
+    private BrokerRegistration broker;
+    private HostPort address;
     private final int requestTimeoutMs;
     private final Clock clock;
     private final Loop loop;
@@ -55,18 +56,25 @@ final class BrokerConnection implements ReconnectingChannel.Listener {
             Consumer<BrokerRegistration> onRefused,
             ChannelMetrics.Requests metrics) {
         this.broker = broker;
+        this.address = address;
         this.requestTimeoutMs = dialer.options().requestTimeoutMs();
         this.clock = dialer.clock();
         this.loop = dialer.loop();
         this.onRefused = onRefused;
         this.metrics = metrics;
         this.channel = new ReconnectingChannel(
-                "broker " + broker.id(), () -> address, dialer, failures -> failures == 0 ? 0 : RETRY_MS, this);
+                "broker " + broker.id(), () -> this.address, dialer, failures -> failures == 0 ? 0 : RETRY_MS, this);
         channel.open();
     }
 
     BrokerRegistration broker() {
         return broker;
+    }
+
+    /** Uses this address of the same broker epoch for the next connection; an open one stays, with its requests. */
+    void readdress(BrokerRegistration now, HostPort next) {
+        broker = now;
+        address = next;
     }
 
     void send(ApiMessage request, Consumer<ApiMessage> onResponse) {

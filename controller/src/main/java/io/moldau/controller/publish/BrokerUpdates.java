@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       offline. All brokers then receive UpdateMetadata for these.
  *   <li>A broker in controlled shutdown receives StopReplica for all partitions that it does not lead, so that it stops
  *       fetching.
- *   <li>When the live brokers or the controller change, all brokers receive UpdateMetadata, if need be without
+ *   <li>When the live brokers, their addresses or the controller change, all brokers receive UpdateMetadata, if need be without
  *       partitions. A new controller begins with such a request, because a broker follows only leaders that it knows.
  * </ul>
  *
@@ -75,7 +75,9 @@ final class BrokerUpdates {
     }
 
     private void collect(ClusterChange change) {
-        if (change instanceof ClusterChange.ControllerElected || change instanceof ClusterChange.BrokerGone) {
+        if (change instanceof ClusterChange.ControllerElected
+                || change instanceof ClusterChange.BrokerGone
+                || change instanceof ClusterChange.BrokerReaddressed) {
             brokersChanged = true;
         } else if (change instanceof ClusterChange.BrokerAppeared broker) {
             brokersChanged = true;

@@ -60,7 +60,12 @@ public final class NetworkChannel implements BrokerChannel {
             return gone;
         });
         for (BrokerRegistration broker : live) {
-            if (!connections.containsKey(broker.id())) {
+            BrokerConnection open = connections.get(broker.id());
+            if (open != null) {
+                if (!open.broker().equals(broker)) {
+                    endpoint(broker).ifPresent(endpoint -> open.readdress(broker, endpoint.address()));
+                }
+            } else {
                 endpoint(broker)
                         .map(endpoint -> new BrokerConnection(
                                 broker, endpoint.address(), dialer, onRefused, metrics.open(broker.id())))

@@ -71,6 +71,11 @@ public record BrokerNode(
         this(endpoints, rack, jmxPort, timestampMs, false);
     }
 
+    /** The same registration with other advertised listeners. */
+    public BrokerNode withEndpoints(List<Endpoint> advertised) {
+        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds);
+    }
+
     /** The same registration without lost writes. */
     public BrokerNode withoutLostWrites() {
         return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds);

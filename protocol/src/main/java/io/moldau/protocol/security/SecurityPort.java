@@ -2,7 +2,11 @@ package io.moldau.protocol.security;
 
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Background;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What TLS and SASL need from the machine: files, identity providers, and threads. Safe from any thread. */
 public interface SecurityPort extends StoreReader {
@@ -25,4 +29,15 @@ public interface SecurityPort extends StoreReader {
 
     /** New threads for blocking I/O; they end when they are idle. */
     Background waitingThreads(String name);
+
+    /** The IP addresses of a host as text; none if it is unknown. Blocks. */
+    default List<String> addressesOf(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
 }

@@ -130,14 +130,23 @@ public final class ConfigChanges {
         ConfigValidator validator;
         Map<String, String> before;
         Map<String, String> after;
+        Set<String> named;
         try {
             validator = validator(resource);
             before = configs.of(validator.entity());
             after = apply(edit, validator, before);
+            // What a request sets is what it makes of no settings.
+            named = validator.entity().equals(ConfigEntity.broker(brokerId))
+                    ? edit.apply(validator, Map.of()).keySet()
+                    : Set.of();
         } catch (ApiException e) {
             done.accept(Optional.of(e));
             return;
         }
+        boolean isOfSecurity = validator.entity().equals(ConfigEntity.broker(brokerId))
+                && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after));
+        Consumer<Optional<ApiException>> written =
+                isOfSecurity ? thenApplied(SecurityChanges.changesListeners(before, after, named), done) : done;
         Consumer<Map<String, String>> store = encrypted -> {
             if (validateOnly) {
                 done.accept(Optional.empty());
@@ -148,12 +157,15 @@ public final class ConfigChanges {
                 next.putAll(encrypted);
                 return next;
             };
-            storeLoop.run(() -> write(validator.entity(), change, done));
+            storeLoop.run(() -> write(validator.entity(), change, written));
         };
-        if (validator instanceof BrokerConfigValidator own
-                && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after))) {
+        if (isOfSecurity && validator instanceof BrokerConfigValidator own) {
             security.prepare(
-                    before, after, overrides -> own.withOverrides(overrides, ignored -> {}), (encrypted, error) -> {
+                    before,
+                    after,
+                    named,
+                    overrides -> own.withOverrides(overrides, ignored -> {}),
+                    (encrypted, error) -> {
                         if (encrypted != null) {
                             store.accept(encrypted);
                         } else {
@@ -164,6 +176,22 @@ public final class ConfigChanges {
         } else {
             store.accept(Map.of());
         }
+    }
+
+    /**
+     * Delays the answer to a stored change until the listeners have applied it.
+     *
+     * @param changesListeners false if a problem of the listeners is that of an earlier change
+     */
+    private Consumer<Optional<ApiException>> thenApplied(
+            boolean changesListeners, Consumer<Optional<ApiException>> done) {
+        return refusal -> {
+            if (refusal.isPresent()) {
+                done.accept(refusal);
+            } else {
+                security.open().apply(problem -> done.accept(problem.filter(any -> changesListeners)));
+            }
+        };
     }
 
     /** No tool deletes the settings of a broker or a living topic, so a change must not start from none. */

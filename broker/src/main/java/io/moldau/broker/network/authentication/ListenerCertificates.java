@@ -11,6 +11,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -122,10 +123,16 @@ final class ListenerCertificates implements Supplier<TlsContext> {
     private void requireTrust(TlsContext broker, TlsContext peer) {
         if (isInterBroker) {
             broker.refusalOf(peer)
-                    .ifPresent(refusal -> require(
-                            false,
-                            "brokers would not trust each other; add the issuer to the trust store first: " + refusal));
+                    .ifPresent(refusal ->
+                            require(false, "brokers would not trust each other; " + remedy(refusal) + ": " + refusal));
         }
+    }
+
+    private static String remedy(String refusal) {
+        return refusal.toLowerCase(Locale.ROOT).contains("key usage")
+                ? "on this listener a broker presents its certificate as a server and, with ssl.client.auth, as a"
+                        + " client; have it issued for both serverAuth and clientAuth"
+                : "add the issuer to the trust store first";
     }
 
     private static void require(boolean condition, String problem) {

@@ -18,18 +18,22 @@ import io.moldau.protocol.security.SslPrincipalRules;
 import io.moldau.protocol.security.Tls;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security of a broker's listeners, and of its connections to the inter-broker listener of others. Immutable except
- * for the certificates.
+ * The security of a broker's listeners, and of its connections to the inter-broker listener of others. Any thread may
+ * read; one thread at a time reloads certificates and replaces listeners.
  */
 public final class Listeners {
     /** How often the broker checks whether its key and trust store files have changed. */
@@ -40,8 +44,9 @@ public final class Listeners {
     private final ScramCredentials credentials;
     private final SecurityPort port;
     private final Clock clock;
-    private final Map<String, ListenerSecurity> listeners = new HashMap<>();
-    private final Map<Endpoint, ListenerCertificates> certificates = new LinkedHashMap<>();
+    private final Map<String, ListenerSecurity> listeners = new ConcurrentHashMap<>();
+    private final Map<Endpoint, ListenerCertificates> certificates =
+            new ConcurrentSkipListMap<>(Comparator.comparing(Endpoint::listener));
     private ClientSecurity interBroker = ClientSecurity.PLAINTEXT;
 
     /** The settings that were decrypted last; the reloads own both. */
@@ -155,17 +160,57 @@ public final class Listeners {
         return interBroker;
     }
 
+    /** Loads further listeners with the same credentials. Blocks. */
+    Listeners load(BrokerConfig config, List<Endpoint> endpoints) {
+        return new Listeners(config, endpoints, credentials, port, clock);
+    }
+
+    /** Forgets the closed listeners, and takes over the opened ones. Brokers use none of them. */
+    void replace(List<Endpoint> closed, Listeners opened) {
+        for (Endpoint endpoint : closed) {
+            listeners.remove(endpoint.listener());
+            certificates.remove(endpoint);
+        }
+        listeners.putAll(opened.listeners);
+        certificates.putAll(opened.certificates);
+        opened.logCertificates();
+    }
+
+    boolean hasCertificates() {
+        return !certificates.isEmpty();
+    }
+
+    void logCertificates() {
+        certificates.values().forEach(ListenerCertificates::log);
+    }
+
+    /** Reads the stores of each listener again, and keeps those that it cannot use. Blocks. */
+    void reload(BrokerConfig config) {
+        if (!config.equals(encrypted)) {
+            decrypted = decrypt(config);
+            encrypted = config;
+        }
+        certificates.values().forEach(each -> each.reload(decrypted));
+    }
+
     /**
-     * Checks the stores whose settings have changed. A problem of other stores must not block the change.
-     * Blocks.
+     * Checks the stores whose settings change or are set again, of the listeners that stay. A problem of other stores
+     * must not block the change. Blocks.
      *
+     * @param named the keys that the request sets
      * @throws ConfigException if a listener would reject them
      */
-    void verify(BrokerConfig before, BrokerConfig after) {
+    void verify(BrokerConfig before, BrokerConfig after, Set<String> named) {
         Settings present = decrypt(before);
         Settings next = decrypt(after);
         certificates.forEach((endpoint, each) -> {
-            if (!SslConfig.ofListener(next, endpoint).equals(SslConfig.ofListener(present, endpoint))) {
+            String prefix = "listener.name." + endpoint.listener().toLowerCase(Locale.ROOT) + ".ssl.";
+            boolean changes = !SslConfig.ofListener(next, endpoint).equals(SslConfig.ofListener(present, endpoint));
+            boolean isNamed =
+                    named.contains(prefix + "keystore.location") || named.contains(prefix + "truststore.location");
+            if ((changes || isNamed)
+                    && after.network().listeners().stream()
+                            .anyMatch(stays -> stays.listener().equals(endpoint.listener()))) {
                 naming(endpoint, () -> each.verified(next));
             }
         });
@@ -195,7 +240,6 @@ public final class Listeners {
         if (certificates.isEmpty()) {
             return () -> {};
         }
-        certificates.values().forEach(ListenerCertificates::log);
         Reloads reloads = new Reloads(config, background, loop);
         reloads.run();
         return reloads;
@@ -224,21 +268,18 @@ public final class Listeners {
             next.cancel();
             next = null;
             BrokerConfig used = config.get();
-            background.run(() -> reload(used), loop, (done, error) -> {
-                if (error != null) {
-                    LOG.warn("cannot look for new certificates: {}", error.toString());
-                }
-                next = loop.schedule(used.equals(config.get()) ? RELOAD_MS : 0, this);
-            });
-        }
-
-        private boolean reload(BrokerConfig used) {
-            if (!used.equals(encrypted)) {
-                decrypted = decrypt(used);
-                encrypted = used;
-            }
-            certificates.values().forEach(each -> each.reload(decrypted));
-            return true;
+            background.run(
+                    () -> {
+                        reload(used);
+                        return true;
+                    },
+                    loop,
+                    (done, error) -> {
+                        if (error != null) {
+                            LOG.warn("cannot look for new certificates: {}", error.toString());
+                        }
+                        next = loop.schedule(used.equals(config.get()) ? RELOAD_MS : 0, this);
+                    });
         }
     }
 }

@@ -1,29 +1,34 @@
 package io.moldau.broker.network.authentication;
 
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
 import io.moldau.config.PasswordEncoder;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares changes of this broker's dynamic settings for the store: encrypts new passwords, and refuses key and trust
- * stores that a listener would reject, and settings with which the broker would not start again. Immutable; any thread.
+ * stores that a listener would reject, settings with which the broker would not start again, and changes of listeners
+ * that it cannot apply. Immutable; any thread.
  *
  * @param loop receives the results
  */
-public record SecurityChanges(Listeners listeners, RandomGenerator random, Background background, Loop loop) {
+public record SecurityChanges(
+        Listeners listeners, OpenListeners open, RandomGenerator random, Background background, Loop loop) {
     /** Decrypting each password takes milliseconds whenever a setting changes; a listener has six at most. */
     private static final int MAX_PASSWORDS = 100;
 
-    private static final Pattern LISTENER_KEY = Pattern.compile("\\b(ssl|sasl)\\.|^listeners$|^listener\\.security\\.");
+    private static final Pattern LISTENER_KEY = Pattern.compile("\\b(ssl|sasl)\\.");
 
     /** Whether a broker's settings have anything to {@link #prepare}. */
     public static boolean concerns(Map<String, String> settings) {
@@ -32,8 +37,17 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
 
     private static Map<String, String> concerned(Map<String, String> settings) {
         Map<String, String> some = new HashMap<>(settings);
-        some.keySet().removeIf(name -> !LISTENER_KEY.matcher(name).find() && !PasswordEncoder.isPassword(name));
+        some.keySet()
+                .removeIf(name -> !LISTENER_KEY.matcher(name).find()
+                        && !BrokerOverrides.isOfListeners(name)
+                        && !PasswordEncoder.isPassword(name));
         return some;
+    }
+
+    /** Whether a change sets or removes a key that opens, closes or advertises listeners. */
+    public static boolean changesListeners(Map<String, String> before, Map<String, String> after, Set<String> named) {
+        return Stream.concat(named.stream(), before.keySet().stream().filter(name -> !after.containsKey(name)))
+                .anyMatch(BrokerOverrides::isOfListeners);
     }
 
     /**
@@ -41,12 +55,14 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
      *
      * @param before as stored
      * @param after with the new passwords in clear text
+     * @param named the keys that the request sets, also to the values that they have
      * @param inForce derives the configuration from stored settings
      * @param done receives the stored form of each new password by its key, or a {@link ConfigException}
      */
     public void prepare(
             Map<String, String> before,
             Map<String, String> after,
+            Set<String> named,
             Function<Map<String, String>, BrokerConfig> inForce,
             BiConsumer<@Nullable Map<String, String>, @Nullable Throwable> done) {
         background.run(
@@ -55,10 +71,17 @@ public record SecurityChanges(Listeners listeners, RandomGenerator random, Backg
                     Map<String, String> encrypted = encrypt(before, after, new PasswordEncoder(current.settings()));
                     Map<String, String> stored = new HashMap<>(after);
                     stored.putAll(encrypted);
-                    if (!concerned(stored).equals(concerned(before))) {
-                        BrokerConfig next = inForce.apply(stored);
-                        listeners.verify(current, next);
-                        listeners.verifyNextStart(current, next);
+                    boolean differs = !concerned(stored).equals(concerned(before));
+                    if (differs
+                            || named.stream()
+                                    .anyMatch(name -> LISTENER_KEY.matcher(name).find())) {
+                        listeners.verify(current, inForce.apply(stored), named);
+                    }
+                    if (differs) {
+                        listeners.verifyNextStart(current, inForce.apply(stored));
+                    }
+                    if (changesListeners(before, after, named)) {
+                        open.verify(inForce.apply(stored));
                     }
                     return encrypted;
                 },

@@ -323,6 +323,7 @@ class ConfigHandlersTest {
         "1,ssl.key.password,0,7,INVALID_REQUEST",
         "1,num.io.threads,0,none,INVALID_REQUEST",
         "1,listeners,0,SSL://:1,INVALID_REQUEST",
+        "'',metric.reporters,0,a.B,INVALID_REQUEST",
         "1,max.connections.per.ip.overrides,0,1.2.3.4,INVALID_REQUEST",
         "'',broker.id,0,7,INVALID_REQUEST",
         "'',listeners,0,PLAINTEXT://:1,INVALID_REQUEST",

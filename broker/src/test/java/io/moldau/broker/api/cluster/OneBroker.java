@@ -6,6 +6,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.FakeSasl;
+import io.moldau.broker.network.authentication.FakeOpenListeners;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.config.BrokerConfig;
@@ -107,6 +108,7 @@ public final class OneBroker implements BrokerChannel {
                 metadata,
                 new SecurityChanges(
                         new Listeners(config, FakeSasl.NO_CREDENTIALS, SystemSecurity.INSTANCE, scheduler.clock()),
+                        new FakeOpenListeners(),
                         new Random(3),
                         scheduler.background(),
                         loop));

@@ -29,6 +29,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -92,13 +95,18 @@ class ListenersTest {
     private String change(Listeners listeners, Map<String, String> settings) {
         Map<String, String> after = new HashMap<>(stored);
         settings.forEach((name, value) -> after.put("listener.name.ssl." + name, value));
-        return store(listeners, after);
+        return store(
+                listeners,
+                after,
+                settings.keySet().stream()
+                        .map(name -> "listener.name.ssl." + name)
+                        .collect(Collectors.toSet()));
     }
 
-    private String store(Listeners listeners, Map<String, String> after) {
+    private String store(Listeners listeners, Map<String, String> after, Set<String> named) {
         StringBuilder refusal = new StringBuilder();
-        new SecurityChanges(listeners, new Random(1), scheduler.background(), loop)
-                .prepare(stored, after, this::under, (encrypted, error) -> {
+        new SecurityChanges(listeners, new FakeOpenListeners(), new Random(1), scheduler.background(), loop)
+                .prepare(stored, after, named, this::under, (encrypted, error) -> {
                     if (error == null) {
                         stored.putAll(after);
                         stored.putAll(encrypted);
@@ -188,7 +196,7 @@ class ListenersTest {
         Listeners listeners = start(TestAuthority.key(FIRST));
 
         assertThat(SecurityChanges.concerns(Map.of(name, value))).isTrue();
-        assertThat(store(listeners, Map.of(name, value))).contains("would not start again", problem);
+        assertThat(store(listeners, Map.of(name, value), Set.of(name))).contains("would not start again", problem);
     }
 
     @Test
@@ -267,5 +275,51 @@ class ListenersTest {
         properties.put("listener.name.outside.ssl.client.auth", "requested");
         assertThat(SslConfig.ofListener(under(stored).settings(), listener).clientAuth())
                 .isEqualTo(SslConfig.ClientAuth.REQUESTED);
+    }
+
+    @Test
+    void settingTheSamePathAgainReportsABadFile() throws IOException {
+        Listeners listeners = start(write(FIRST, "PEM"));
+        Map<String, String> same = Map.of("ssl.keystore.location", file.toString());
+        assertThat(change(listeners, same)).isEmpty();
+
+        Files.writeString(file, "damaged");
+
+        assertThat(change(listeners, same)).startsWith("listener SSL: ssl.keystore.location=" + file);
+        assertThat(change(listeners, Map.of("max.connections", "9"))).isEmpty();
+    }
+
+    @Test
+    void aCertificateForServersOnlyIsNamedAsTheReason() {
+        properties.put("ssl.client.auth", "required");
+        X509Bundle server =
+                AUTHORITY.issue(new CertificateBuilder().subject("CN=broker").addExtendedKeyUsageServerAuth());
+
+        assertThatThrownBy(() -> start(TestAuthority.key(server)))
+                .hasMessageContaining("both serverAuth and clientAuth")
+                .hasMessageNotContaining("issuer");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listener.name.out.ssl.client.auth     | required                 | [OUT://:1]
+            listener.name.out.ssl.keystore.type   | PKCS12                   | []
+            sasl.enabled.mechanisms               | PLAIN                    | []
+            listeners                             | SSL://:0,OUT://:2        | [OUT://:2]
+            listeners                             | SSL://:3,OUT://:1        | brokers use listener SSL, so listeners cannot
+            ssl.client.auth                       | required                 | brokers use listener SSL, so ssl.client.auth cannot
+            listener.security.protocol.map        | SSL:SSL,OUT:PLAINTEXT    | listener OUT is open with SSL
+            """)
+    void onlyAListenerOfClientsOpensAgainWithOtherSettings(String key, String value, String outcome) {
+        properties.putAll(
+                Map.of("listeners", "SSL://:0,OUT://:1", "listener.security.protocol.map", "SSL:SSL,OUT:SSL"));
+        Supplier<ListenerChange> change = () -> ListenerChange.between(under(Map.of()), under(Map.of(key, value)));
+
+        if (outcome.startsWith("[")) {
+            assertThat(change.get().opened()).hasToString(outcome);
+            assertThat(change.get().removed()).isEmpty();
+        } else {
+            assertThatThrownBy(change::get).hasMessageStartingWith(outcome);
+        }
     }
 }
