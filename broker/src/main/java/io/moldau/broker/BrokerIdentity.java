@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param brokerId −1 if neither the configuration nor a directory names one
  * @param directories the directories that can be read, with their files, if any
  */
-record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> directories) {
+public record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> directories) {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerIdentity.class);
     private static final int UNKNOWN = -1;
@@ -35,7 +35,7 @@ record BrokerIdentity(int brokerId, Map<Disk, Optional<MetaProperties>> director
      * @throws StartupException if a directory belongs to another broker or cluster, if none can be read, or if the
      *     broker's id may be in one that cannot; with the remedies
      */
-    static BrokerIdentity read(List<Disk> disks, int configuredId, @Nullable String clusterId) {
+    public static BrokerIdentity read(List<Disk> disks, int configuredId, @Nullable String clusterId) {
         Map<Disk, Optional<MetaProperties>> directories = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
         int brokerId = configuredId;

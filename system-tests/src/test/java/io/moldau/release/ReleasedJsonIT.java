@@ -139,6 +139,8 @@ class ReleasedJsonIT {
         }
         command("cluster status");
         commandUntil("remedy", "doctor");
+        String file = broker.directory().resolve("server.properties").toString();
+        commandUntil("\"obstacles\":[{", "preflight", file, "--back-to-kafka");
     }
 
     private void transactions() throws Exception {

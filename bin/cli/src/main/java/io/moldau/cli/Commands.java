@@ -61,6 +61,7 @@ import io.moldau.cli.placement.BrokerDrain;
 import io.moldau.cli.placement.BrokerUndrain;
 import io.moldau.cli.placement.PartitionElect;
 import io.moldau.cli.placement.PartitionReassign;
+import io.moldau.cli.preflight.Preflight;
 import io.moldau.cli.process.BrokerStart;
 import io.moldau.cli.process.BrokerStop;
 import io.moldau.cli.process.Dev;
@@ -260,6 +261,10 @@ final class Commands {
                         "doctor",
                         "Find what is wrong with a cluster, and what to do about it",
                         c -> new Doctor(c, admins, InstantSource.system(), Pause::real))
+                .add(
+                        "preflight",
+                        "Say whether a Kafka broker can be replaced, or come back",
+                        c -> new Preflight(c, admins, InstantSource.system(), Pause::real))
                 .add(
                         "invariants",
                         "List what violates the invariants of a cluster",

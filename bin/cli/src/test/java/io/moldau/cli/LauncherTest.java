@@ -105,6 +105,19 @@ class LauncherTest {
     }
 
     @Test
+    void preflightAloneGetsTheSystemPropertiesOfTheBrokerAndNothingThatOpensAPort()
+            throws IOException, InterruptedException {
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        String jaas = "-Djava.security.auth.login.config=jaas.conf";
+        String agent = "-javaagent:exporter.jar=7071";
+        String jmx = "-Dcom.sun.management.jmxremote.port=9999";
+        Map<String, String> environment = Map.of("KAFKA_OPTS", String.join(" ", agent, jaas, jmx));
+
+        assertThat(run(environment, "bin/moldau", "preflight")).contains(jaas).doesNotContain(agent, jmx);
+        assertThat(run(environment, "bin/moldau", "doctor")).contains("doctor").doesNotContain(jaas);
+    }
+
+    @Test
     void cdpathDoesNotLeadElsewhere() throws IOException, InterruptedException {
         String real = home.toRealPath().toString();
         Map<String, String> environment = Map.of("CDPATH", "/usr");

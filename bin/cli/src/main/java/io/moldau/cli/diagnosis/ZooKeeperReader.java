@@ -7,6 +7,7 @@ import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.ReassignmentNode;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.controller.store.TopicNode;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.protocol.api.TopicPartition;
@@ -17,96 +18,84 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.KeeperException.NoNodeException;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
-import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the nodes of a cluster from ZooKeeper, and writes none. */
-final class ZooKeeperReader implements AutoCloseable {
+/** Finds the facts that the checks need in the nodes of a cluster. */
+public final class ZooKeeperReader {
 
-    private static final int TIMEOUT_MS = 10_000;
     private static final Pattern CONTROLLER_EPOCH = Pattern.compile("\"controller_epoch\"\\s*:\\s*(\\d{1,9})");
     private static final Pattern TIMESTAMP = Pattern.compile("\"timestamp\"\\s*:\\s*\"?(\\d{1,18})");
 
-    private record Node(String text, Stat stat) {
-        byte[] data() {
-            return text.getBytes(StandardCharsets.UTF_8);
-        }
-    }
+    private static final List<String> ROOTS = List.of(
+            StorePaths.MIGRATION,
+            StorePaths.TOPICS,
+            StorePaths.BROKER_IDS,
+            StorePaths.DELETE_TOPICS,
+            StorePaths.REASSIGNMENT,
+            StorePaths.CONTROLLER_EPOCH);
 
-    private final ZooKeeper client;
-    private final String root;
+    private final ZooKeeperNodes nodes;
 
-    private ZooKeeperReader(ZooKeeper client, String root) {
-        this.client = client;
-        this.root = root;
+    private ZooKeeperReader(ZooKeeperNodes nodes) {
+        this.nodes = nodes;
     }
 
     /**
      * Reads everything that the checks need.
      *
-     * @throws Failure if ZooKeeper does not answer
+     * @throws Failure if ZooKeeper does not answer, or hides a node
      */
     static ZooKeeperFacts read(ZkEnsemble ensemble, long nowMs) {
-        try (ZooKeeperReader reader = open(ensemble)) {
-            return reader.read(nowMs);
-        } catch (IOException | KeeperException e) {
+        ZooKeeperNodes nodes;
+        try {
+            nodes = ZooKeeperNodes.read(ensemble, ROOTS);
+            if (!nodes.denied().isEmpty()) {
+                throw new IOException("no access to " + nodes.denied().first());
+            }
+        } catch (IOException e) {
             throw new Failure(
                     "cannot read from ZooKeeper at " + ensemble.address() + ": " + e.getMessage() + "\n"
                             + ZooKeeperOptions.ADVICE,
                     e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new Failure("interrupted while reading from ZooKeeper", e);
         }
-    }
-
-    private static ZooKeeperReader open(ZkEnsemble ensemble) throws IOException, InterruptedException {
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = ensemble.connect(TIMEOUT_MS, event -> {
-            if (event.getState() == KeeperState.SyncConnected) {
-                connected.countDown();
-            }
-        });
-        if (!connected.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-            client.close();
-            throw new IOException("no answer in " + TIMEOUT_MS + " ms");
-        }
-        return new ZooKeeperReader(client, ensemble.address().chroot());
-    }
-
-    private ZooKeeperFacts read(long nowMs) throws KeeperException, InterruptedException {
-        Optional.ofNullable(node(StorePaths.MIGRATION))
+        nodes.node(StorePaths.MIGRATION)
                 .flatMap(node -> MigrationNode.decode(node.data()).problem())
                 .ifPresent(problem -> {
                     throw new Failure(problem + ": leave out --zookeeper");
                 });
+        return facts(nodes, nowMs);
+    }
+
+    /**
+     * The facts in nodes that are read already.
+     *
+     * @throws MalformedNodeException if the node of a topic or of a reassignment cannot be understood
+     */
+    public static ZooKeeperFacts facts(ZooKeeperNodes nodes, long nowMs) {
+        return new ZooKeeperReader(nodes).read(nowMs);
+    }
+
+    private ZooKeeperFacts read(long nowMs) {
         List<TopicPartition> stray = new ArrayList<>();
         int lastEpoch = 0;
-        for (String topic : children(StorePaths.TOPICS)) {
-            Node node = node(StorePaths.topic(topic));
+        for (String topic : nodes.children(StorePaths.TOPICS)) {
+            StoredNode node = node(StorePaths.topic(topic));
             Set<Integer> assigned = node == null
                     ? Set.of()
                     : TopicNode.decode(topic, node.data()).assignments().keySet();
-            for (int partition : StorePaths.numbers(children(StorePaths.partitions(topic)))) {
-                Node state = node(StorePaths.partitionState(topic, partition));
+            for (int partition : StorePaths.numbers(nodes.children(StorePaths.partitions(topic)))) {
+                StoredNode state = node(StorePaths.partitionState(topic, partition));
                 lastEpoch = Math.max(lastEpoch, (int) number(CONTROLLER_EPOCH, state));
                 if (!assigned.contains(partition)) {
                     stray.add(new TopicPartition(topic, partition));
                 }
             }
         }
-        Node reassignment = node(StorePaths.REASSIGNMENT);
+        StoredNode reassignment = node(StorePaths.REASSIGNMENT);
         return new ZooKeeperFacts(
                 registrations(),
                 stray,
@@ -119,35 +108,34 @@ final class ZooKeeperReader implements AutoCloseable {
                 lastEpoch);
     }
 
-    private Map<Integer, Registration> registrations() throws KeeperException, InterruptedException {
+    private Map<Integer, Registration> registrations() {
         Map<Integer, Registration> found = new TreeMap<>();
-        for (int broker : StorePaths.numbers(children(StorePaths.BROKER_IDS))) {
-            Node node = node(StorePaths.broker(broker));
+        for (int broker : StorePaths.numbers(nodes.children(StorePaths.BROKER_IDS))) {
+            StoredNode node = node(StorePaths.broker(broker));
             if (node != null) {
-                long createdMs = node.stat().getCtime();
+                long createdMs = node.createdMs();
                 long claimedMs = number(TIMESTAMP, node);
                 found.put(
                         broker,
-                        new Registration(
-                                node.stat().getEphemeralOwner() != 0, claimedMs == 0 ? 0 : claimedMs - createdMs));
+                        new Registration(node.ephemeralOwner() != 0, claimedMs == 0 ? 0 : claimedMs - createdMs));
             }
         }
         return found;
     }
 
-    private Map<String, Long> deletions(long nowMs) throws KeeperException, InterruptedException {
+    private Map<String, Long> deletions(long nowMs) {
         Map<String, Long> ages = new TreeMap<>();
-        for (String topic : children(StorePaths.DELETE_TOPICS)) {
-            Node node = node(StorePaths.deletion(topic));
+        for (String topic : nodes.children(StorePaths.DELETE_TOPICS)) {
+            StoredNode node = node(StorePaths.deletion(topic));
             if (node != null) {
-                ages.put(topic, nowMs - node.stat().getCtime());
+                ages.put(topic, nowMs - node.createdMs());
             }
         }
         return ages;
     }
 
-    private @Nullable Integer controllerEpoch() throws KeeperException, InterruptedException {
-        Node node = node(StorePaths.CONTROLLER_EPOCH);
+    private @Nullable Integer controllerEpoch() {
+        StoredNode node = node(StorePaths.CONTROLLER_EPOCH);
         try {
             return node == null ? null : ControllerEpochNode.decode(node.data());
         } catch (MalformedNodeException e) {
@@ -156,36 +144,12 @@ final class ZooKeeperReader implements AutoCloseable {
     }
 
     /** The first number after the pattern, or 0: a malformed node must not end the examination. */
-    private static long number(Pattern pattern, @Nullable Node node) {
-        Matcher matcher = pattern.matcher(node == null ? "" : node.text());
+    private static long number(Pattern pattern, @Nullable StoredNode node) {
+        Matcher matcher = pattern.matcher(node == null ? "" : new String(node.data(), StandardCharsets.UTF_8));
         return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
     }
 
-    private List<String> children(String path) throws KeeperException, InterruptedException {
-        try {
-            return client.getChildren(root + path, false);
-        } catch (NoNodeException e) {
-            return List.of();
-        }
-    }
-
-    private @Nullable Node node(String path) throws KeeperException, InterruptedException {
-        Stat stat = new Stat();
-        try {
-            byte[] data = client.getData(root + path, false, stat);
-            return new Node(data == null ? "" : new String(data, StandardCharsets.UTF_8), stat);
-        } catch (NoNodeException e) {
-            return null;
-        }
-    }
-
-    /** Ends the session. An interrupt ends the wait for that and stays set. */
-    @Override
-    public void close() {
-        try {
-            client.close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    private @Nullable StoredNode node(String path) {
+        return nodes.nodes().get(path);
     }
 }

@@ -4,6 +4,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.file.ConfigProviders;
+import io.moldau.config.file.LogDirDefault;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
@@ -58,7 +59,8 @@ public final class BrokerStart implements Callable<Integer> {
         }
         Map<String, String> settings =
                 ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
-        BrokerConfig config = BrokerConfig.of(container ? ContainerSettings.of(settings) : settings);
+        BrokerConfig config =
+                BrokerConfig.of(LogDirDefault.apply(container ? ContainerSettings.of(settings) : settings));
         new BrokerRun(console, launcher, LogSetup.Audience.BROKER).run(config, this::announce);
         return 0;
     }
@@ -76,8 +78,12 @@ public final class BrokerStart implements Callable<Integer> {
         }
     }
 
-    /** Reads the file as Kafka does: in ISO-8859-1, where every byte is a character. */
-    private static Properties read(Path file) {
+    /**
+     * Reads the file as Kafka does: in ISO-8859-1, where every byte is a character.
+     *
+     * @throws Failure if it cannot be read
+     */
+    public static Properties read(Path file) {
         try {
             return PropertiesFile.read(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {

@@ -34,6 +34,11 @@ public interface Check {
                 .toList();
     }
 
+    /** The rules about the nodes in ZooKeeper. */
+    static List<Check> ofZooKeeper() {
+        return List.<Check>of(ZooKeeperCheck.values());
+    }
+
     /** Applies all of these rules; returns what they find, the worst first. */
     static List<Finding> examine(Facts facts, Collection<? extends Check> checks) {
         List<Finding> all = new ArrayList<>();

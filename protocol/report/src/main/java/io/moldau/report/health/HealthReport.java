@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 public record HealthReport(Verdict verdict, String summary, List<Finding> findings) {
 
     /**
-     * Includes only the endpoint checks for unreachable brokers: a dead broker remains the leader of its partitions
+     * The rules of a healthy cluster. Includes only the endpoint checks for unreachable brokers: a dead broker remains the leader of its partitions
      * until its ZooKeeper session expires, and a hanging broker even longer.
      */
-    private static final List<Check> CHECKS = Stream.<Check>concat(
+    public static final List<Check> CHECKS = Stream.<Check>concat(
                     Stream.<Check>concat(Stream.of(HealthCheck.values()), Stream.of(QuorumCheck.values())),
                     Stream.of(EndpointCheck.UNKNOWN_HOST, EndpointCheck.CONNECTION_REFUSED, EndpointCheck.NO_ANSWER))
             .toList();

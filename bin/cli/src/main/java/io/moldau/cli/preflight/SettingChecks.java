@@ -1,0 +1,295 @@
+package io.moldau.cli.preflight;
+
+import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.cli.preflight.BrokerFile.Problem;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.BrokerOverrides;
+import io.moldau.config.ConfigException;
+import io.moldau.config.ConfigKey;
+import io.moldau.config.KeyEffect;
+import io.moldau.config.KeyTable;
+import io.moldau.config.PasswordEncoder;
+import io.moldau.config.Settings;
+import io.moldau.config.TopicConfig;
+import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.ScramCredential;
+import io.moldau.protocol.security.ScramCredentials;
+import io.moldau.protocol.security.ScramMechanism;
+import io.moldau.protocol.security.system.SystemSecurity;
+import io.moldau.report.Untrusted;
+import io.moldau.report.health.Check;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Whether Moldau starts with the settings of a broker, and whether they and those of the topics keep their effect. */
+record SettingChecks(Subject subject, Report report) {
+
+    private static final String NO_START = "Moldau does not start";
+    private static final String REMOVE = "; remove the key to start without it";
+    private static final List<String> REPORTERS = List.of("metric.reporters", "kafka.metrics.reporters");
+    private static final String JMX_REPORTER = "org.apache.kafka.common.metrics.JmxReporter";
+    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String TIERING = "remote.log.storage.system.enable";
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
+    private static final Pattern PLUG_IN = Pattern.compile("\\.class(\\.name)?=|security\\.providers=|login module");
+
+    /** The listeners are loaded, but admit no client. */
+    private static final ScramCredentials NO_USERS = new ScramCredentials() {
+        @Override
+        public @Nullable ScramCredential ofUser(ScramMechanism mechanism, String user) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Token ofToken(String tokenId) {
+            return null;
+        }
+    };
+
+    void examine() {
+        BrokerFile file = subject.file();
+        file.problems().forEach(problem -> refused(problem.text(), "in " + file.path()));
+        BrokerConfig config = file.config();
+        if (config != null && file.isWhole()) {
+            warnings(config);
+            listeners(withStored(config));
+        } else {
+            report.gap("the other settings, and the certificates and logins of the listeners: correct the file first");
+        }
+        reporters();
+        topics();
+        otherBrokers();
+    }
+
+    /** Whether a line of the broker's validation is about a class that Moldau does not load. */
+    static boolean isPlugIn(String problem) {
+        return PLUG_IN.matcher(problem).find();
+    }
+
+    private void refused(String problem, String where) {
+        String text = problem.replace(REMOVE, "");
+        if (problem.startsWith(TIERING)) {
+            report.obstacle(
+                    "tiered_storage",
+                    text,
+                    NO_START,
+                    "turn tiered storage off for every topic, which gives up the records that only it has, then remove"
+                            + " the key " + where + "; a cluster that needs those records stays with Kafka");
+        } else if (isPlugIn(problem)) {
+            report.obstacle(
+                    "plug_in",
+                    text,
+                    NO_START,
+                    (problem.startsWith(AUTHORIZER)
+                                    ? "store its rules as ACLs, and name Kafka's AclAuthorizer "
+                                    : "remove it or use what Kafka itself brings, ")
+                            + where
+                            + "; try that with Kafka first. A cluster that needs this plug-in stays with Kafka");
+        } else {
+            report.obstacle("setting", text, NO_START, "correct or remove the setting " + where);
+        }
+    }
+
+    private void warnings(BrokerConfig config) {
+        List<String> withoutEffect = new ArrayList<>();
+        for (String warning : config.warnings()) {
+            String name = Problem.of(warning).key();
+            ConfigKey key = KeyTable.broker().find(name);
+            if (key == null || key.isEffective()) {
+                report.warning(
+                        "setting", warning, "Moldau starts, and logs this warning", "correct or remove the setting");
+            } else if (!REPORTERS.contains(name)) {
+                withoutEffect.add(name);
+            }
+        }
+        if (!withoutEffect.isEmpty()) {
+            report.warning(
+                    "no_effect",
+                    "these keys have no effect in Moldau: " + String.join(", ", withoutEffect),
+                    "they tune parts of Kafka that Moldau does not have",
+                    "keep them, for the way back");
+        }
+    }
+
+    /** The configuration with those stored settings that are no obstacle. */
+    private BrokerConfig withStored(BrokerConfig config) {
+        String own = "moldau config set --unset KEY --broker " + subject.broker();
+        String shared = "moldau config set --unset KEY --broker-defaults";
+        Map<String, String> ofBroker = new TreeMap<>(subject.stored(ConfigEntity.broker(subject.broker())));
+        Map<String, String> ofAll = new TreeMap<>(subject.stored(ConfigEntity.defaultBroker()));
+        Settings clear = new PasswordEncoder(config.withOverrides(new BrokerOverrides(ofBroker, Map.of()), any -> {})
+                        .settings())
+                .decrypted(problem -> {
+                    ofBroker.remove(Problem.of(problem).key());
+                    report.obstacle(
+                            "encoded_password",
+                            "the stored password " + problem,
+                            "Moldau ignores the stored password, and uses that of the file, if any",
+                            "put the password.encoder.secret with which it was stored into the file, or set the password again");
+                });
+        removeObstacles(config, ofBroker, clear.explicit(), own);
+        removeObstacles(config, ofAll, Map.copyOf(ofAll), shared);
+        return config.withOverrides(
+                new BrokerOverrides(ofBroker, ofAll),
+                problem -> report.obstacle(
+                        "stored_setting",
+                        "the stored setting " + problem,
+                        "Moldau ignores it, and uses the value of the file or the default",
+                        "correct it, or remove it: " + own + ", or " + shared));
+    }
+
+    private void removeObstacles(
+            BrokerConfig config, Map<String, String> stored, Map<String, String> clear, String command) {
+        new TreeMap<>(clear).forEach((key, value) -> {
+            String removal = command.replace("KEY", Untrusted.word(key));
+            if (VARIABLE.matcher(value).find()) {
+                stored.remove(key);
+                report.obstacle(
+                        "stored_variable",
+                        "the stored setting " + key + " has a variable of a config provider",
+                        "Moldau resolves variables only in the file, and would take the text as the value",
+                        "set the key to its value, or move it to the file and remove it: " + removal);
+                return;
+            }
+            try {
+                config.withOverrides(new BrokerOverrides(Map.of(key, value), Map.of()), any -> {})
+                        .settings()
+                        .requireSupported();
+            } catch (ConfigException e) {
+                stored.remove(key);
+                e.problems().forEach(problem -> refused(problem, "in the stored settings (" + removal + ")"));
+            }
+        });
+    }
+
+    private void listeners(BrokerConfig config) {
+        try {
+            Listeners loaded = new Listeners(config, NO_USERS, SystemSecurity.INSTANCE, SystemClock.INSTANCE);
+            if (!loaded.secured().isEmpty()) {
+                report.examined("Listeners: the certificates and logins of "
+                        + String.join(", ", new TreeSet<>(loaded.secured().keySet())) + " load");
+            }
+        } catch (ConfigException e) {
+            for (String problem : e.problems()) {
+                if (isPlugIn(problem)) {
+                    refused(problem, "in the listener's settings");
+                } else {
+                    report.obstacle(
+                            "listener",
+                            problem,
+                            NO_START,
+                            "run preflight as the broker's user and with its KAFKA_OPTS and variables; if you did,"
+                                    + " correct the setting or the file that it names");
+                }
+            }
+        }
+    }
+
+    private void reporters() {
+        for (String key : REPORTERS) {
+            List<String> classes = Stream.of(
+                            subject.file().written(),
+                            subject.stored(ConfigEntity.broker(subject.broker())),
+                            subject.stored(ConfigEntity.defaultBroker()))
+                    .flatMap(
+                            settings -> Stream.of(settings.getOrDefault(key, "").split(",")))
+                    .map(String::strip)
+                    .filter(name -> !name.isEmpty() && !name.equals(JMX_REPORTER))
+                    .distinct()
+                    .toList();
+            if (!classes.isEmpty()) {
+                report.warning(
+                        "reporter",
+                        key + "=" + String.join(",", classes) + ": Moldau loads no reporters",
+                        "whatever they feed gets no more metrics from this broker",
+                        "read Moldau's metrics through JMX, or from /metrics on moldau.http.port");
+            }
+        }
+    }
+
+    private void topics() {
+        Map<Map.Entry<String, String>, List<String>> bySetting = new LinkedHashMap<>();
+        for (String topic : subject.storedTopics()) {
+            subject.stored(ConfigEntity.topic(topic))
+                    .forEach((key, value) -> bySetting
+                            .computeIfAbsent(Map.entry(key, value), any -> new ArrayList<>())
+                            .add(topic));
+        }
+        bySetting.forEach((setting, topics) -> topicSetting(setting.getKey(), setting.getValue(), topics));
+    }
+
+    private void topicSetting(String key, String value, List<String> topics) {
+        String where = (topics.size() == 1 ? "topic " : "topics ") + Check.some(topics) + ": ";
+        String removal =
+                "moldau config set --unset " + Untrusted.word(key) + " --topic " + Untrusted.word(topics.get(0));
+        Optional<String> problem = TopicConfig.problemOf(key, value);
+        if (key.equals("remote.storage.enable") && Boolean.parseBoolean(value.strip())) {
+            report.obstacle(
+                    "tiered_storage",
+                    where + key + "=true",
+                    "Moldau cannot read the records in remote storage",
+                    "copy the records to a topic without tiered storage, and delete this one");
+        } else if (problem.isPresent()) {
+            report.add(
+                    KeyTable.topic().find(key) != null,
+                    "topic_setting",
+                    where + problem.get(),
+                    "Moldau ignores the setting, so the broker's value applies",
+                    "correct it, or remove it: " + removal);
+        } else {
+            TopicConfig.withoutEffect(key, value)
+                    .ifPresent(text -> report.warning(
+                            "topic_setting",
+                            where + text,
+                            "Moldau keeps the setting, and ignores it",
+                            "keep it, or remove it: " + removal));
+        }
+    }
+
+    /** A replacement that cannot end is better not begun. */
+    private void otherBrokers() {
+        LiveCluster cluster = subject.cluster();
+        if (cluster == null) {
+            return;
+        }
+        Map<String, List<Integer>> refused = new TreeMap<>();
+        for (int id : cluster.kafkaBrokers()) {
+            for (ConfigKey key : KeyTable.broker().keys()) {
+                String value = cluster.value(id, key.name());
+                boolean mayBeRefused =
+                        key.effect() == KeyEffect.REFUSED || key.name().equals(AUTHORIZER);
+                if (id != subject.broker()
+                        && mayBeRefused
+                        && !value.isEmpty()
+                        && !value.equals(subject.file().value(key.name()))
+                        && isRefused(key.name(), value)) {
+                    refused.computeIfAbsent(key.name() + "=" + value, any -> new ArrayList<>())
+                            .add(id);
+                }
+            }
+        }
+        refused.forEach((setting, ids) -> report.warning(
+                "other_broker",
+                LiveCluster.named(ids) + ": " + setting,
+                "Moldau cannot replace a broker with this setting, and does not apply it for the others",
+                "run preflight on the machine of each broker before you replace the first"));
+    }
+
+    private static boolean isRefused(String key, String value) {
+        try {
+            BrokerConfig.of(Map.of(key, value));
+            return false;
+        } catch (ConfigException e) {
+            return true;
+        }
+    }
+}

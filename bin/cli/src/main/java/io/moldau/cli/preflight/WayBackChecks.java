@@ -1,0 +1,235 @@
+package io.moldau.cli.preflight;
+
+import io.moldau.cli.preflight.BrokerFile.Problem;
+import io.moldau.cli.process.BrokerStart;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigKey;
+import io.moldau.config.InterBrokerProtocol;
+import io.moldau.config.KeyEffect;
+import io.moldau.config.KeyTable;
+import io.moldau.config.Settings;
+import io.moldau.config.TopicConfig;
+import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.report.Untrusted;
+import io.moldau.report.health.Check;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+
+/** Finds what a Moldau broker and its cluster have, and Kafka 3.9 in ZooKeeper mode lacks or reads otherwise. */
+record WayBackChecks(Subject subject, Report report) {
+
+    private static final String NO_START = "Kafka does not start";
+    private static final String OWN_PREFIX = "moldau.";
+    private static final String AUTHORIZER = "kafka.security.authorizer.AclAuthorizer";
+    private static final String VALIDATOR =
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
+    private static final String KAFKAS_DIRECTORY = "/tmp/kafka-logs";
+    private static final String TIERING = "remote.storage.enable";
+    private static final long MIN_DEDUPE_BYTES = 1 << 20;
+
+    void examine() {
+        encoding();
+        written();
+        protocol();
+        BrokerConfig config = subject.file().config();
+        if (config != null) {
+            store(config);
+        }
+        if (config != null && subject.file().isWhole()) {
+            stricterRules(config.settings());
+            config.network().listeners().stream()
+                    .filter(listener -> listener.security().hasSasl())
+                    .forEach(listener -> accessTokens(config, listener.listener()));
+        } else {
+            report.gap("the settings that Kafka reads otherwise: correct the file first");
+        }
+        LiveCluster cluster = subject.cluster();
+        if (cluster != null) {
+            features(cluster);
+        }
+        topics();
+    }
+
+    private void encoding() {
+        Path path = subject.file().path();
+        try (InputStream in = Files.newInputStream(path)) {
+            Properties asKafkaReads = new Properties();
+            asKafkaReads.load(in);
+            if (!asKafkaReads.keySet().containsAll(BrokerStart.read(path).keySet())) {
+                report.obstacle(
+                        "encoding",
+                        path + " has a byte order mark",
+                        "Kafka takes the mark for a part of a key, and misses that setting",
+                        "save the file as UTF-8 without a byte order mark");
+            }
+        } catch (IOException e) {
+            report.gap("the encoding of " + path + ": " + e.getMessage());
+        }
+    }
+
+    private void written() {
+        BrokerFile file = subject.file();
+        for (Problem problem : file.problems()) {
+            if (SettingChecks.isPlugIn(problem.text())) {
+                report.warning(
+                        "plug_in",
+                        problem.key() + " needs a plug-in",
+                        "Kafka does not start unless it finds the class, which preflight cannot see",
+                        "put its jar into Kafka's libs");
+            } else {
+                ConfigKey key = KeyTable.broker().find(problem.key());
+                report.add(
+                        key != null && key.effect() != KeyEffect.REFUSED,
+                        "setting",
+                        problem.text(),
+                        "Kafka refuses an invalid value, and ignores a key that it does not know",
+                        "correct the setting in " + file.path());
+            }
+        }
+        List<String> own = file.written().keySet().stream()
+                .filter(key -> key.startsWith(OWN_PREFIX) || key.equals("quorum.voters"))
+                .toList();
+        if (!own.isEmpty()) {
+            report.warning(
+                    "own_keys",
+                    "Kafka ignores " + String.join(", ", own),
+                    own.contains("moldau.http.port")
+                            ? "the health checks, /metrics and the console on the HTTP port end"
+                            : "what they configure ends",
+                    "move what depends on them elsewhere, and remove them when Kafka runs");
+        }
+        if (file.value("log.dirs").isEmpty()
+                && file.value("log.dir").isEmpty()
+                && !file.directories().equals(List.of(Path.of(KAFKAS_DIRECTORY)))) {
+            report.obstacle(
+                    "log_dirs",
+                    "log.dirs is not set",
+                    "Kafka would begin with empty logs in " + KAFKAS_DIRECTORY,
+                    "set log.dirs to the absolute path of the broker's data");
+        }
+    }
+
+    private void store(BrokerConfig config) {
+        LiveCluster cluster = subject.cluster();
+        boolean usesQuorum = cluster != null
+                && (cluster.facts().quorum().description().isPresent()
+                        || cluster.facts().quorum().lacksLeader());
+        if (usesQuorum || !config.usesZooKeeper()) {
+            report.obstacle(
+                    "quorum",
+                    "the metadata is in a quorum of the brokers",
+                    "Kafka cannot join that quorum",
+                    "add zookeeper.connect beside quorum.voters, restart the brokers one by one, and run moldau migrate"
+                            + " --to zookeeper");
+        } else if (config.zooKeeper().embedded()) {
+            report.obstacle(
+                    "embedded_zookeeper",
+                    "the metadata is in an embedded ZooKeeper",
+                    "it ends with the Moldau broker, and Kafka does not start without zookeeper.connect",
+                    "start a ZooKeeper; run moldau metadata backup, stop the broker, set zookeeper.connect, and run"
+                            + " moldau metadata restore; then start Moldau again, and run moldau recover confirm");
+        }
+    }
+
+    private void stricterRules(Settings settings) {
+        BrokerFile file = subject.file();
+        String authorizer = settings.getString("authorizer.class.name");
+        if (!authorizer.isEmpty() && !authorizer.equals(AUTHORIZER)) {
+            refused(
+                    "authorizer.class.name=" + authorizer + " does not work in Kafka 3.9 with ZooKeeper",
+                    "name " + AUTHORIZER);
+        }
+        if (!file.value("controller.listener.names").isEmpty()) {
+            refused("controller.listener.names is for KRaft", "remove the key");
+        }
+        if (!file.value("node.id").isEmpty()
+                && !file.value("broker.id").isEmpty()
+                && !file.value("node.id").equals(file.value("broker.id"))) {
+            refused("node.id differs from broker.id", "remove node.id");
+        }
+        if (settings.getLong("log.cleaner.dedupe.buffer.size") / Math.max(1, settings.getInt("log.cleaner.threads"))
+                <= MIN_DEDUPE_BYTES) {
+            refused("log.cleaner.dedupe.buffer.size is not above 1 MiB for each of log.cleaner.threads", "raise it");
+        }
+        if (settings.getInt("replica.fetch.wait.max.ms") > settings.getInt("replica.socket.timeout.ms")) {
+            refused("replica.fetch.wait.max.ms is above replica.socket.timeout.ms", "lower it");
+        }
+    }
+
+    private void protocol() {
+        VersionChecks.protocols(subject, report);
+        String value = subject.file().value(InterBrokerProtocol.KEY);
+        if (VersionChecks.protocol(value)
+                .filter(protocol -> protocol.isAtLeast(3, 10))
+                .isPresent()) {
+            refused(InterBrokerProtocol.KEY + "=" + value + " is unknown to Kafka 3.9", "remove the key");
+        }
+    }
+
+    private void refused(String problem, String remedy) {
+        report.obstacle(
+                "setting", problem, NO_START, remedy + " in " + subject.file().path());
+    }
+
+    private void accessTokens(BrokerConfig config, String listener) {
+        String key = "listener.name." + listener.toLowerCase(Locale.ROOT)
+                + ".oauthbearer.sasl.server.callback.handler.class";
+        if (config.settings()
+                        .ofListener(listener)
+                        .getList("sasl.enabled.mechanisms")
+                        .contains("OAUTHBEARER")
+                && subject.file().value(key).isEmpty()) {
+            report.obstacle(
+                    "oauth",
+                    "listener " + listener + " has OAUTHBEARER without " + key,
+                    "Kafka would accept unsigned access tokens from anyone, and refuse signed ones",
+                    "set that key to " + VALIDATOR);
+        }
+    }
+
+    private void features(LiveCluster cluster) {
+        List<Integer> raised = cluster.brokers().stream()
+                .filter(id -> !List.of("", "0").contains(cluster.value(id, "moldau.transaction.version")))
+                .toList();
+        if (!raised.isEmpty()) {
+            report.obstacle(
+                    "feature_level",
+                    "transaction.version is above 0",
+                    "Kafka 3.9 does not know it",
+                    "moldau feature lower transaction.version");
+        }
+    }
+
+    /** The health of the cluster names unconfirmed topics. */
+    private void topics() {
+        List<String> tiered = subject.storedTopics().stream()
+                .filter(topic -> Boolean.parseBoolean(
+                        subject.stored(ConfigEntity.topic(topic)).get(TIERING)))
+                .toList();
+        if (!tiered.isEmpty() && !Boolean.parseBoolean(subject.file().value("remote.log.storage.system.enable"))) {
+            report.obstacle(
+                    "tiered_storage",
+                    Check.some(tiered) + ": " + TIERING + "=true",
+                    "Moldau ignores the setting; Kafka does not start with it while tiered storage is off",
+                    "moldau config set --unset " + TIERING + " --topic " + Untrusted.word(tiered.get(0)));
+        }
+        String key = TopicConfig.UNCONFIRMED;
+        List<String> marked = subject.storedTopics().stream()
+                .filter(topic -> "false"
+                        .equalsIgnoreCase(
+                                subject.stored(ConfigEntity.topic(topic)).get(key)))
+                .toList();
+        if (!marked.isEmpty()) {
+            report.warning(
+                    "topic_setting",
+                    Check.some(marked) + ": " + key + "=false",
+                    "Kafka refuses to change the settings of a topic that has a key unknown to it",
+                    "moldau config set --unset " + key + " --topic " + Untrusted.word(marked.get(0)));
+        }
+    }
+}
