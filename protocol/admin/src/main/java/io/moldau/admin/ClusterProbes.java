@@ -8,6 +8,7 @@ import io.moldau.admin.Probe.Versions;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiVersionsRequest;
 import io.moldau.protocol.message.ApiVersionsResponse;
@@ -93,7 +94,12 @@ final class ClusterProbes implements ProbeAdmin {
     /** Metadata comes last: a broker that is cut off from its cluster closes the connection, and its alarms say why. */
     private CompletableFuture<Probe> query(RequestRouter router, int expectedId) {
         MetadataRequest cluster = MetadataRequest.builder().topics(List.of()).build();
-        return router.sendToAny(ApiVersionsRequest.builder().build(), ApiVersionsResponse.class)
+        // Kafka lists no APIs for a client without a name.
+        ApiVersionsRequest offered = ApiVersionsRequest.builder()
+                .clientSoftwareName(ClientSoftware.NAME)
+                .clientSoftwareVersion(ClientSoftware.VERSION)
+                .build();
+        return router.sendToAny(offered, ApiVersionsResponse.class)
                 .thenCompose(versions -> identity(router, expectedId)
                         .thenCompose(identity -> router.sendToAny(cluster, MetadataResponse.class)
                                 .thenApply(metadata -> toProbe(versions, metadata, identity))
