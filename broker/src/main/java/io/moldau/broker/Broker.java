@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.store.OpeningProgress;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metrics.MetricTable;
@@ -82,7 +83,9 @@ public final class Broker {
                         context.loop(),
                         ports.alarms()));
         this.relations = new RelationGraph(context);
-        TransactionGraph transactions = new TransactionGraph(context, partitions, control);
+        FeatureLevels features = FeatureLevels.follow(
+                ports.store(), context.metadata(), context.configs().broker());
+        TransactionGraph transactions = new TransactionGraph(context, partitions, control, features);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation());
         // The catalog lists the relations in this order.
         this.parts = new ArrayList<>(List.of(
@@ -91,7 +94,7 @@ public final class Broker {
                 replication,
                 relations,
                 new JobGraph(context, partitions),
-                new ClusterGraph(context, control, security.listeners(), listeners, quorum),
+                new ClusterGraph(context, control, security.listeners(), listeners, quorum, features),
                 new RecordGraph(context, replication, transactions, groups),
                 logs,
                 AuditGraph.of(context, replication),
@@ -113,7 +116,7 @@ public final class Broker {
         MetricTable metrics = new MetricTable(ports.clock(), snapshots::await);
         this.monitoring = new Monitoring(snapshots, metrics, ports.alarms());
         RequestHandler dispatcher = new RequestDispatcher(
-                offers(parts, Part::handlers), transactions.lookup()::features, ports.heapBytes(), security.acls());
+                offers(parts, Part::handlers), features::inForce, ports.heapBytes(), security.acls());
         NetworkGraph network = NetworkGraph.of(context, dispatcher, quorum, partitions, metrics);
         this.server = network.server();
         parts.add(network);

@@ -22,6 +22,7 @@ import io.moldau.broker.control.MembershipAlarms;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.snapshot.MetadataRelations;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.FormerBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicConfigs;
@@ -41,7 +42,8 @@ record ClusterGraph(
         ControlPlane control,
         Listeners listeners,
         OpenListeners open,
-        Optional<QuorumGraph> quorum)
+        Optional<QuorumGraph> quorum,
+        FeatureLevels features)
         implements Part {
 
     @Override
@@ -63,7 +65,7 @@ record ClusterGraph(
                 broker.awaitingMetadata(new MetadataHandler(metadata, broker.clusterId(), control.creation())),
                 broker.awaitingMetadata(new DescribeClusterHandler(metadata, broker.clusterId())),
                 new DescribeBrokerHandler(broker.id(), ports.clock(), ports.alarms(), FormerBrokers.of(metadata)),
-                new UpdateFeaturesHandler(changes),
+                new UpdateFeaturesHandler(changes, features),
                 broker.awaitingMetadata(
                         new DescribeConfigsHandler(configs.broker(), broker.id(), configs.topics(), metadata, loggers)),
                 broker.awaitingMetadata(new AlterConfigsHandler(changes)),

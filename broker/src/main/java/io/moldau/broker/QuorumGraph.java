@@ -8,7 +8,7 @@ import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.control.QuorumChannels;
 import io.moldau.broker.control.quorum.QuorumLog;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.metadata.CurrentBrokerConfig;

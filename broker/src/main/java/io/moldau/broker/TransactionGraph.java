@@ -10,7 +10,6 @@ import io.moldau.broker.api.txn.InitProducerIdHandler;
 import io.moldau.broker.api.txn.ListTransactionsHandler;
 import io.moldau.broker.api.txn.TransactionCalls;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.coordinator.txn.MinIsrIncrease;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
@@ -19,6 +18,7 @@ import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
@@ -39,25 +39,22 @@ final class TransactionGraph implements Part {
     private final Coordinators<TransactionCoordinator> coordinators;
     private final List<ApiHandler<?>> handlers;
 
-    TransactionGraph(BrokerContext broker, Partitions partitions, ControlPlane control) {
+    TransactionGraph(BrokerContext broker, Partitions partitions, ControlPlane control, FeatureLevels features) {
         BrokerConfig config = broker.config();
         BrokerPorts ports = broker.ports();
         this.broker = broker;
-        this.lookup = new TransactionCoordinatorLookup(ports.store(), broker::image);
-        broker.metadata().listen(lookup::onImage);
+        this.lookup = new TransactionCoordinatorLookup(broker::image, features::coordinatesTransactions);
         if (config.topicCreation().growsInternal()) {
             broker.metadata()
                     .listen(new MinIsrIncrease(
                             ports.store(), config.topicCreation().transactions().minIsr())::onImage);
         }
-        allowVersion(config);
-        broker.configs().broker().listen(this::allowVersion);
         this.verifier = new TransactionVerifier(
                 lookup::coordinatorOf,
                 broker.listener(),
                 broker.dialer(),
                 ports.random(),
-                config.settings().getBoolean("transaction.partition.verification.enable"));
+                () -> verifies(broker.configs().broker().get(), features));
         this.markers = new TransactionMarkerSender(broker::image, broker.listener(), broker.dialer(), ports.random());
         ProducerIds producerIds = new ProducerIds(broker.loop(), control.producerIdBlocks());
         this.coordinators = new Coordinators<>(
@@ -67,17 +64,18 @@ final class TransactionGraph implements Part {
                 ports.clock());
         TransactionCalls calls = new TransactionCalls(lookup, partitions, coordinators);
         this.handlers = List.of(
-                new InitProducerIdHandler(producerIds, calls),
+                new InitProducerIdHandler(producerIds, calls, features::inForce),
                 new AddPartitionsToTxnHandler(calls, broker::image),
                 new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(broker::image), control.creation()),
-                new EndTxnHandler(calls, lookup::features),
+                new EndTxnHandler(calls, features::inForce),
                 new DescribeTransactionsHandler(calls),
                 new ListTransactionsHandler(coordinators, ports.clock()));
     }
 
-    /** Applies the transaction version that the operator allows. */
-    private void allowVersion(BrokerConfig config) {
-        lookup.allow(config.settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY));
+    /** A producer that leaves transaction version 2 has partitions that only a verification adds to its transaction. */
+    private static boolean verifies(BrokerConfig config, FeatureLevels features) {
+        return config.settings().getBoolean("transaction.partition.verification.enable")
+                || features.mayHaveProducersOfVersion2();
     }
 
     /** Knows which broker coordinates a transactional id. */

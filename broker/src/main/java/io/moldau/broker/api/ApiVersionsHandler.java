@@ -1,7 +1,8 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
+import io.moldau.config.Feature;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;
@@ -10,7 +11,6 @@ import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.ApiVersion;
 import io.moldau.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
 import io.moldau.protocol.message.ApiVersionsResponse.SupportedFeatureKey;
-import io.moldau.protocol.transport.client.ClusterFeatures;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     private static final int FALLBACK_VERSION = 0;
+
+    /** Clients that ask in an earlier version fail on a feature whose lowest level is 0. */
+    private static final int KNOWS_LEVEL_0 = 4;
 
     private final Supplier<FinalizedFeatures> features;
     private final List<ApiVersion> offer;
@@ -71,17 +74,19 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     public void handle(Request request, ApiVersionsRequest message) {
         request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
         FinalizedFeatures now = features.get();
-        short level = (short) now.transactionVersion();
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
                 .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offerToMoldau : offer)
                 .finalizedFeaturesEpoch(now.epoch());
         if (now.epoch() >= 0) {
-            response.supportedFeatures(List.of(new SupportedFeatureKey(
-                    ClusterFeatures.TRANSACTION_VERSION, (short) 1, (short) FinalizedFeatures.EPOCH_PER_TRANSACTION)));
-        }
-        if (level > 0) {
-            response.finalizedFeatures(
-                    List.of(new FinalizedFeatureKey(ClusterFeatures.TRANSACTION_VERSION, level, level)));
+            short lowest = (short) (request.header().apiVersion() < KNOWS_LEVEL_0 ? 1 : 0);
+            response.supportedFeatures(Feature.all().stream()
+                    .map(feature -> new SupportedFeatureKey(feature.name(), lowest, (short) feature.highest()))
+                    .toList());
+            response.finalizedFeatures(Feature.all().stream()
+                    .filter(feature -> now.level(feature) > 0)
+                    .map(feature -> new FinalizedFeatureKey(
+                            feature.name(), (short) now.level(feature), (short) now.level(feature)))
+                    .toList());
         }
         request.respond(response.build());
     }

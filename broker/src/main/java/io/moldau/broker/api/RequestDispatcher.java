@@ -1,6 +1,6 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.security.acl.Access;

@@ -138,7 +138,7 @@ final class VerificationGuard {
      */
     void onMarker(TransactionMarker end) {
         pending.forEach((producer, batches) -> {
-            int lastOutdated = end.producerEpoch() - (batches.hasEpochPerTransaction ? 1 : 0);
+            int lastOutdated = end.producerEpoch() - (batches.hasEpochPerTransaction || end.hasNextEpoch() ? 1 : 0);
             batches.outdated |= producer.id() == end.producerId() && producer.epoch() <= lastOutdated;
         });
     }

@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.api.security.RefusedApi;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.quota.StoredQuotas;

@@ -121,6 +121,19 @@ class VerificationGuardTest {
         assertThat(fixture.find(ZERO).log().endOffset()).isZero();
     }
 
+    /** That marker ends the transaction of the epoch before, whichever protocol the held batch has. */
+    @Test
+    void aMarkerWithTheNextEpochLeavesThatEpochsVerificationValid() {
+        send(Batches.inTransaction(1, PRODUCER, 1, 0));
+        var end = new TransactionMarker(PRODUCER, (short) 1, true, new ControlRecord(ControlRecord.Type.COMMIT, 1));
+        fixture.on(ZERO, shard -> {
+            shard.require(ZERO).appends().endTransaction(end, 0, reply -> {});
+            return true;
+        });
+        answer(ErrorCode.NONE);
+        assertThat(errors()).containsExactly(ErrorCode.NONE);
+    }
+
     @Test
     void aMarkerInvalidatesAVerificationUnderWay() {
         sendInTransaction(0);

@@ -4,7 +4,7 @@ import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchSessionCache;
 import io.moldau.broker.api.records.ListOffsetsHandler;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;

@@ -44,9 +44,7 @@ public record BrokerNode(
     private static final String TRANSACTION_VERSION = "moldau_transaction_version";
 
     /** Kafka has no such field and ignores it. */
-    private static final String HOLDS = "moldau_holds";
-
-    private static final int CURRENT_TRANSACTION_VERSION = 2;
+    static final String HOLDS = "moldau_holds";
 
     private static final Pattern ENDPOINT = Pattern.compile("^(.*)://\\[?([0-9a-zA-Z\\-%._:]*)\\]?:(-?[0-9]+)$");
 
@@ -101,7 +99,7 @@ public record BrokerNode(
         root.put("jmx_port", jmxPort).put("timestamp", Long.toString(timestampMs));
         // Kafka 3.9 knows no features in this mode, and its controllers refuse brokers with any.
         root.putObject("features");
-        root.put(TRANSACTION_VERSION, CURRENT_TRANSACTION_VERSION);
+        BrokerAbilities.addTo(root);
         if (lostWrites) {
             root.put(LOST_WRITES, true);
         }

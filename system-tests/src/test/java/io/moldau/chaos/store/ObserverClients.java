@@ -7,7 +7,7 @@ import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.api.control.QuorumSendHandler;
 import io.moldau.broker.control.QuorumChannels;
 import io.moldau.broker.control.quorum.QuorumLog;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;

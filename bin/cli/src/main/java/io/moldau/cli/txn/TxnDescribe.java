@@ -54,6 +54,7 @@ public final class TxnDescribe extends AdminCommand {
                 found.partitions().size(),
                 found.timeoutMs(),
                 found.startMs(),
+                null,
                 null);
         Listing.of(
                         TransactionRow.VIEW,

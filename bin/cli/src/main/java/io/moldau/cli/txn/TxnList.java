@@ -54,6 +54,7 @@ public final class TxnList extends AdminCommand {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

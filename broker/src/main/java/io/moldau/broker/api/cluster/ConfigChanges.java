@@ -6,7 +6,6 @@ import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
-import io.moldau.config.BrokerConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;
@@ -73,11 +72,6 @@ public final class ConfigChanges {
          * @throws ApiException to refuse the change
          */
         Map<String, String> apply(ConfigValidator validator, Map<String, String> before);
-    }
-
-    /** The configuration in force on this broker. */
-    BrokerConfig brokerConfig() {
-        return broker.get();
     }
 
     /** The loop on which the store answers. */

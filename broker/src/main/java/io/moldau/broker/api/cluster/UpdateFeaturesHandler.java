@@ -1,8 +1,9 @@
 package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.ApiHandler;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.network.Request;
+import io.moldau.config.Feature;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -12,25 +13,28 @@ import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
 import io.moldau.protocol.message.UpdateFeaturesResponse;
 import io.moldau.protocol.message.UpdateFeaturesResponse.UpdatableFeatureResult;
 import io.moldau.protocol.runtime.Gather;
-import io.moldau.protocol.transport.client.ClusterFeatures;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Raises or lowers the one feature of a cluster, {@code transaction.version} (KIP-584). Its level is a setting for all
- * brokers, so any broker can store it. Lowering it loses nothing: brokers understand every version at every level.
+ * Raises or lowers the levels of {@link Feature features} (KIP-584). A level is a setting for all brokers, so any broker
+ * can store it. Lowering it loses nothing: brokers understand every level that they know, whichever is in force.
  */
 public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesRequest> {
 
-    /** The type of an update that may not lower the level. */
     private static final int UPGRADE = 1;
+    private static final int UNSAFE_DOWNGRADE = 3;
 
     private final ConfigChanges changes;
+    private final FeatureLevels levels;
 
-    public UpdateFeaturesHandler(ConfigChanges changes) {
+    public UpdateFeaturesHandler(ConfigChanges changes, FeatureLevels levels) {
         this.changes = changes;
+        this.levels = levels;
     }
 
     @Override
@@ -67,20 +71,11 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
 
     private void update(
             Request request, FeatureUpdateKey update, boolean validateOnly, Consumer<Optional<ApiException>> done) {
-        int level = Math.max(0, update.maxVersionLevel());
-        if (!update.feature().equals(ClusterFeatures.TRANSACTION_VERSION)) {
-            done.accept(Optional.of(new ApiException(ErrorCode.INVALID_REQUEST, "this cluster has no such feature")));
-            return;
-        } else if (level > FinalizedFeatures.EPOCH_PER_TRANSACTION) {
-            done.accept(Optional.of(new ApiException(
-                    ErrorCode.INVALID_UPDATE_VERSION,
-                    "the highest level is " + FinalizedFeatures.EPOCH_PER_TRANSACTION)));
-            return;
-        }
-        int current = changes.brokerConfig().settings().getInt(FinalizedFeatures.TRANSACTION_VERSION_KEY);
-        if (level < current && !update.allowDowngrade() && update.upgradeType() == UPGRADE) {
-            done.accept(Optional.of(new ApiException(
-                    ErrorCode.INVALID_UPDATE_VERSION, "the level is " + current + "; only a downgrade lowers it")));
+        Feature feature;
+        try {
+            feature = checked(update);
+        } catch (ApiException e) {
+            done.accept(Optional.of(e));
             return;
         }
         changes.change(
@@ -88,11 +83,41 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
                 (validator, before) -> {
                     request.requireAwaited();
                     Map<String, String> after = new TreeMap<>(before);
-                    after.put(FinalizedFeatures.TRANSACTION_VERSION_KEY, Integer.toString(level));
+                    after.put(feature.key(), Integer.toString(update.maxVersionLevel()));
                     return after;
                 },
                 validateOnly,
                 done);
+    }
+
+    /** The feature of an update that may be stored. */
+    private Feature checked(FeatureUpdateKey update) {
+        Feature feature = Feature.named(update.feature())
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INVALID_REQUEST,
+                        "this cluster has no such feature, only "
+                                + Feature.all().stream().map(Feature::name).collect(Collectors.joining(", "))));
+        if (update.upgradeType() < UPGRADE || update.upgradeType() > UNSAFE_DOWNGRADE) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "no update has the type " + update.upgradeType());
+        }
+        int level = update.maxVersionLevel();
+        int stored = levels.allowed(feature);
+        boolean lowers = update.allowDowngrade() || update.upgradeType() != UPGRADE;
+        List<Integer> lacking = levels.lacking(feature, level);
+        if (level < 0 || level > feature.highest()) {
+            throw refusal("the levels are 0 to " + feature.highest());
+        } else if (lowers ? level > stored : level < stored) {
+            throw refusal("the level is " + stored + "; only " + (lowers ? "an upgrade raises" : "a downgrade lowers")
+                    + " it");
+        } else if (!lowers && !lacking.isEmpty()) {
+            throw refusal("brokers " + lacking + " do not know level " + level
+                    + "; replace them with this release of Moldau first");
+        }
+        return feature;
+    }
+
+    private static ApiException refusal(String reason) {
+        return new ApiException(ErrorCode.INVALID_UPDATE_VERSION, reason);
     }
 
     @Override

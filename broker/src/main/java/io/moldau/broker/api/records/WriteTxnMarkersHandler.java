@@ -2,7 +2,7 @@ package io.moldau.broker.api.records;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.Coordinators;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;

@@ -2,8 +2,8 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
 import io.moldau.broker.coordinator.txn.InitProducerIdResult;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -66,12 +66,11 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequest> {
     }
 
     /**
-     * Ends the connection of a producer that uses transaction version 2 although a Kafka broker has joined since it
-     * connected: producers ask for features only when they connect.
+     * Ends the connection of a producer that uses transaction version 2 although that is no longer in force: producers ask for features only when they connect.
      */
     private void endIfOutdated(Request request) {
         if (request.header().apiVersion() >= EndTxnResponse.PRODUCER_EPOCH_SINCE
-                && features.get().transactionVersion() < FinalizedFeatures.EPOCH_PER_TRANSACTION) {
+                && !features.get().hasEpochPerTransaction()) {
             request.endConnection();
         }
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.TransactionalProducer;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.ProducerIds;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -12,6 +13,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.InitProducerIdRequest;
 import io.moldau.protocol.message.InitProducerIdResponse;
+import java.util.function.Supplier;
 
 /**
  * Gives producers their id and epoch: a transactional producer gets them from its coordinator, any other a new id with
@@ -20,14 +22,21 @@ import io.moldau.protocol.message.InitProducerIdResponse;
 public final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequest> {
 
     private static final int KNOWS_FENCING = 4;
+
+    /** Producers that know transaction version 2 ask in this version, or a later one. */
+    private static final int KNOWS_ABORTABLE = 5;
+
     private static final int NONE = -1;
 
     private final ProducerIds producerIds;
     private final TransactionCalls calls;
+    private final Supplier<FinalizedFeatures> features;
 
-    public InitProducerIdHandler(ProducerIds producerIds, TransactionCalls calls) {
+    public InitProducerIdHandler(
+            ProducerIds producerIds, TransactionCalls calls, Supplier<FinalizedFeatures> features) {
         this.producerIds = producerIds;
         this.calls = calls;
+        this.features = features;
     }
 
     @Override
@@ -65,6 +74,7 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
                         transactionalId,
                         message.transactionTimeoutMs(),
                         expected,
+                        version >= KNOWS_ABORTABLE && features.get().hasEpochPerTransaction(),
                         result -> request.respond(
                                 result.error() == ErrorCode.NONE
                                         ? initialized(result.producer())

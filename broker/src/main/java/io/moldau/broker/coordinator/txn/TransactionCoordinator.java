@@ -77,9 +77,14 @@ public final class TransactionCoordinator implements ActiveCoordinator {
      *
      * @param expected the caller's previous producer id and epoch, when it continues after an error (KIP-360); null for
      *     a new one
+     * @param mayUseVersion2 whether the caller may begin its first transaction in transaction version 2
      */
     public void initProducerId(
-            String id, int timeoutMs, @Nullable TransactionalProducer expected, Consumer<InitProducerIdResult> reply) {
+            String id,
+            int timeoutMs,
+            @Nullable TransactionalProducer expected,
+            boolean mayUseVersion2,
+            Consumer<InitProducerIdResult> reply) {
         loop.assertOnLoop();
         TransactionMetadata current = transactions.find(id);
         if (timeoutMs <= 0 || timeoutMs > config.maxTimeoutMs()) {
@@ -88,7 +93,10 @@ public final class TransactionCoordinator implements ActiveCoordinator {
             reply.accept(InitProducerIdResult.failed(ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (current == null) {
             withProducerId(
-                    id, producerId -> TransactionMetadata.of(producerId, null, timeoutMs, clock.wallMs()), reply);
+                    id,
+                    producerId -> TransactionMetadata.of(producerId, null, timeoutMs, clock.wallMs())
+                            .withOwnEpoch(mayUseVersion2),
+                    reply);
         } else if (!current.admits(expected)) {
             refuse(id, ErrorCode.PRODUCER_FENCED, reply);
         } else if (current.state().isPrepared()) {
@@ -101,9 +109,13 @@ public final class TransactionCoordinator implements ActiveCoordinator {
                             error == ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : error)));
         } else if (current.needsProducerId(expected)) {
             withProducerId(
-                    id, producerId -> TransactionMetadata.of(producerId, expected, timeoutMs, clock.wallMs()), reply);
+                    id,
+                    producerId -> TransactionMetadata.of(producerId, expected, timeoutMs, clock.wallMs())
+                            .withOwnEpoch(mayUseVersion2),
+                    reply);
         } else {
-            initialize(id, current.initialized(expected, timeoutMs, clock.wallMs()), reply);
+            initialize(
+                    id, current.initialized(expected, timeoutMs, clock.wallMs()).withOwnEpoch(mayUseVersion2), reply);
         }
     }
 
@@ -176,6 +188,10 @@ public final class TransactionCoordinator implements ActiveCoordinator {
     /**
      * Checks, for a partition leader, whether partitions are in the producer's transaction (KIP-890).
      *
+     * <p>A transaction with its own epoch gets the partitions that it lacks. When the transaction version is lowered, a
+     * Java producer changes its protocol as it begins to commit: it sends its remaining batches in the older version,
+     * although it has not added their partitions.
+     *
      * @param reply receives NONE for each that is, TRANSACTION_ABORTABLE for each that is not, or one error for all
      */
     public void verifyPartitions(
@@ -188,6 +204,10 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         ErrorCode refusal = check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
             transactions.confirm(id, refusal, error -> reply.accept(all(partitions, error)));
+        } else if (current.hasOwnEpoch()
+                && (current.state() != TransactionState.ONGOING
+                        || !current.partitions().containsAll(partitions))) {
+            addPartitions(id, producer, partitions, error -> reply.accept(all(partitions, error)));
         } else if (current.state().isPrepared()) {
             reply.accept(all(partitions, ErrorCode.CONCURRENT_TRANSACTIONS));
         } else if (current.partitions().containsAll(partitions)) {
@@ -210,16 +230,23 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         return errors;
     }
 
-    /** Commits or aborts the producer's transaction. The reply does not wait for the markers. */
+    /**
+     * Commits or aborts the producer's transaction. The reply does not wait for the markers.
+     *
+     * <p>The caller may repeat an end of transaction version 2. Flink does so after a restore, with the epoch in its
+     * checkpoint and a new producer that knows no features yet.
+     */
     public void endTransaction(String id, TransactionalProducer producer, boolean commit, Consumer<ErrorCode> reply) {
         loop.assertOnLoop();
         TransactionMetadata current = transactions.find(id);
-        ErrorCode refusal = check(current, producer);
+        boolean isRepeated = current != null && current.wasEndedBy(producer);
+        ErrorCode refusal = isRepeated ? ErrorCode.NONE : check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
             transactions.confirm(id, refusal, reply);
         } else if (transactions.isPending(id) || current.state().isPrepared()) {
             reply.accept(ErrorCode.CONCURRENT_TRANSACTIONS);
-        } else if (current.state() == TransactionState.ONGOING) {
+        } else if (current.state() == TransactionState.ONGOING || (current.hasOwnEpoch() && !isRepeated && !commit)) {
+            // Even without partitions: a batch that is still in flight must not join the next transaction.
             completion.decide(id, current.prepared(commit, clock.wallMs()), reply);
         } else if (current.state() == (commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT)) {
             // The producer did not receive the first answer.
@@ -238,7 +265,7 @@ public final class TransactionCoordinator implements ActiveCoordinator {
         loop.assertOnLoop();
         TransactionMetadata current = transactions.find(id);
         // The producer did not receive the first answer.
-        boolean isRepeated = current != null && current.hasEndedWithNextEpoch() && producer.equals(current.previous());
+        boolean isRepeated = current != null && current.wasEndedBy(producer);
         ErrorCode refusal = isRepeated ? ErrorCode.NONE : check(current, producer);
         if (current == null || refusal != ErrorCode.NONE) {
             refuse(id, refusal, reply);

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.txn;
 
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.partition.TransactionMarker;

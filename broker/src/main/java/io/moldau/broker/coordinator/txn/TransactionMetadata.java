@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the partitions of the open transaction
  * @param startMs wall time when the last transaction began, −1 before the producer's first
  * @param updateMs wall time of the last transition
+ * @param hasOwnEpoch whether the open or the next transaction may be of version 2 (KIP-890). No other transaction has
+ *     had the producer's epoch then, so every batch with that epoch is part of this one
  */
 public record TransactionMetadata(
         TransactionalProducer producer,
@@ -27,7 +29,8 @@ public record TransactionMetadata(
         TransactionState state,
         Set<TopicPartition> partitions,
         long startMs,
-        long updateMs) {
+        long updateMs,
+        boolean hasOwnEpoch) {
 
     private static final long NEVER = -1;
 
@@ -44,7 +47,13 @@ public record TransactionMetadata(
 
     private static TransactionMetadata initialized(
             TransactionalProducer producer, @Nullable TransactionalProducer previous, int timeoutMs, long nowMs) {
-        return new TransactionMetadata(producer, previous, timeoutMs, TransactionState.EMPTY, Set.of(), NEVER, nowMs);
+        return new TransactionMetadata(
+                producer, previous, timeoutMs, TransactionState.EMPTY, Set.of(), NEVER, nowMs, false);
+    }
+
+    /** The same state, for a producer that has just been initialized. */
+    TransactionMetadata withOwnEpoch(boolean isOwn) {
+        return new TransactionMetadata(producer, previous, timeoutMs, state, partitions, startMs, updateMs, isOwn);
     }
 
     /**
@@ -74,6 +83,11 @@ public record TransactionMetadata(
         return previous != null && state.isDecided();
     }
 
+    /** Whether a caller repeats the request whose end of the last transaction bumped its epoch. */
+    boolean wasEndedBy(TransactionalProducer caller) {
+        return hasEndedWithNextEpoch() && caller.equals(previous);
+    }
+
     /** Whether the next transaction needs a new producer id, as the last one has ended with the highest epoch. */
     boolean isExhausted() {
         return producer.epoch() == Short.MAX_VALUE;
@@ -90,12 +104,20 @@ public record TransactionMetadata(
         all.addAll(added);
         long beganMs = state == TransactionState.ONGOING ? startMs : nowMs;
         return new TransactionMetadata(
-                producer, null, timeoutMs, TransactionState.ONGOING, Collections.unmodifiableSet(all), beganMs, nowMs);
+                producer,
+                null,
+                timeoutMs,
+                TransactionState.ONGOING,
+                Collections.unmodifiableSet(all),
+                beganMs,
+                nowMs,
+                hasOwnEpoch);
     }
 
     /** The producer has ended its transaction. */
     TransactionMetadata prepared(boolean commit, long nowMs) {
-        return withState(commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT, partitions, nowMs);
+        TransactionState decided = commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT;
+        return new TransactionMetadata(producer, null, timeoutMs, decided, partitions, startMs, nowMs, false);
     }
 
     /**
@@ -115,27 +137,23 @@ public record TransactionMetadata(
                 state,
                 partitions,
                 startMs,
-                updateMs);
+                updateMs,
+                hasOwnEpoch);
     }
 
     private TransactionMetadata withProducer(TransactionalProducer next) {
-        return new TransactionMetadata(next, producer, timeoutMs, state, partitions, startMs, updateMs);
+        return new TransactionMetadata(next, producer, timeoutMs, state, partitions, startMs, updateMs, true);
     }
 
     /** The coordinator aborts the transaction, and the producer is fenced by a higher epoch. */
     TransactionMetadata fenced(long nowMs) {
         return new TransactionMetadata(
-                nextEpoch(), null, timeoutMs, TransactionState.PREPARE_ABORT, partitions, startMs, nowMs);
+                nextEpoch(), null, timeoutMs, TransactionState.PREPARE_ABORT, partitions, startMs, nowMs, false);
     }
 
     /** Every partition has the marker. */
     TransactionMetadata completed(long nowMs) {
-        boolean isCommit = state == TransactionState.PREPARE_COMMIT;
-        return withState(
-                isCommit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT, Set.of(), nowMs);
-    }
-
-    private TransactionMetadata withState(TransactionState next, Set<TopicPartition> nextPartitions, long nowMs) {
-        return new TransactionMetadata(producer, previous, timeoutMs, next, nextPartitions, startMs, nowMs);
+        TransactionState next = state.isCommit() ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
+        return new TransactionMetadata(producer, previous, timeoutMs, next, Set.of(), startMs, nowMs, hasOwnEpoch);
     }
 }

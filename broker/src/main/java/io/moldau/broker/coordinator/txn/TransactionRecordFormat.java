@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Kafka's records of {@code __transaction_state}. Kafka 3.9 writes version 0 and reads version 1 as well, without the
- * fields that later releases have added; so only transactions whose end raises the epoch are written in version 1.
+ * fields that later releases have added; so only the records of producers that may use transaction version 2 are
+ * written in version 1.
  * Stateless.
  */
 public final class TransactionRecordFormat implements RecordFormat<TransactionRecord> {
@@ -44,13 +45,11 @@ public final class TransactionRecordFormat implements RecordFormat<TransactionRe
         if (metadata == null) {
             return null;
         }
-        return metadata.hasEndedWithNextEpoch()
-                ? Versioned.write(value(metadata, metadata.previous()), VALUE_WITH_PREVIOUS)
-                : Versioned.write(value(metadata, null), VALUE);
+        return Versioned.write(value(metadata), metadata.hasOwnEpoch() ? VALUE_WITH_PREVIOUS : VALUE);
     }
 
-    /** @param previous the producer before the end of the transaction, if that raised the epoch */
-    private static TransactionLogValue value(TransactionMetadata metadata, @Nullable TransactionalProducer previous) {
+    private static TransactionLogValue value(TransactionMetadata metadata) {
+        TransactionalProducer previous = metadata.hasEndedWithNextEpoch() ? metadata.previous() : null;
         return TransactionLogValue.builder()
                 .producerId(metadata.producer().id())
                 .previousProducerId(previous == null ? NO_PRODUCER_ID : previous.id())
@@ -61,7 +60,7 @@ public final class TransactionRecordFormat implements RecordFormat<TransactionRe
                         metadata.state() == TransactionState.EMPTY ? null : topics(metadata.partitions()))
                 .transactionLastUpdateTimestampMs(metadata.updateMs())
                 .transactionStartTimestampMs(metadata.startMs())
-                .clientTransactionVersion(previous == null ? 0 : NEXT_EPOCH_SINCE)
+                .clientTransactionVersion(metadata.hasOwnEpoch() ? NEXT_EPOCH_SINCE : 0)
                 .build();
     }
 
@@ -91,14 +90,16 @@ public final class TransactionRecordFormat implements RecordFormat<TransactionRe
         }
         TransactionalProducer producer = new TransactionalProducer(value.producerId(), value.producerEpoch());
         TransactionState state = TransactionState.stored(value.transactionStatus());
+        boolean hasOwnEpoch = value.clientTransactionVersion() >= NEXT_EPOCH_SINCE;
         return new TransactionMetadata(
                 producer,
-                value.clientTransactionVersion() >= NEXT_EPOCH_SINCE && state.isDecided() ? previous(value) : null,
+                hasOwnEpoch && state.isDecided() ? previous(value) : null,
                 value.transactionTimeoutMs(),
                 state,
                 partitions.isEmpty() ? Set.of() : Collections.unmodifiableSet(partitions),
                 value.transactionStartTimestampMs(),
-                value.transactionLastUpdateTimestampMs());
+                value.transactionLastUpdateTimestampMs(),
+                hasOwnEpoch);
     }
 
     private static TransactionalProducer previous(TransactionLogValue value) {

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -53,7 +54,7 @@ public final class TransactionVerifier {
 
     private final Function<String, @Nullable BrokerRegistration> coordinators;
     private final Dialer dialer;
-    private final boolean enabled;
+    private final BooleanSupplier enabled;
     private final BatchedRequests<Verification, AddPartitionsToTxnResponse> requests;
     private final Distribution times = new Distribution();
     private final LongAdder failures = new LongAdder();
@@ -62,14 +63,14 @@ public final class TransactionVerifier {
      * @param coordinators finds the coordinator of a transactional id, if there is one; called on the controller loop
      * @param listener the inter-broker listener
      * @param enabled whether to ask at all ({@code transaction.partition.verification.enable}); if not, producers are
-     *     trusted
+     *     trusted. Any thread
      */
     public TransactionVerifier(
             Function<String, @Nullable BrokerRegistration> coordinators,
             String listener,
             Dialer dialer,
             RandomGenerator random,
-            boolean enabled) {
+            BooleanSupplier enabled) {
         this.coordinators = coordinators;
         this.dialer = dialer;
         this.enabled = enabled;
@@ -131,7 +132,7 @@ public final class TransactionVerifier {
      *     tries again, if that cannot be known now
      */
     void verify(Transaction transaction, TopicPartition partition, Consumer<ErrorCode> callback) {
-        if (!enabled && !transaction.addsPartitions()) {
+        if (!enabled.getAsBoolean() && !transaction.addsPartitions()) {
             callback.accept(ErrorCode.NONE);
             return;
         }

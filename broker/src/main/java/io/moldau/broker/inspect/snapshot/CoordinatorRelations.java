@@ -9,6 +9,7 @@ import io.moldau.broker.coordinator.txn.TransactionCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionCoordinator.Listed;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.relations.Source.Scope;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -139,6 +140,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 latest.partitions().size(),
                 latest.timeoutMs(),
                 latest.startMs(),
-                latest.updateMs());
+                latest.updateMs(),
+                latest.hasOwnEpoch() ? FinalizedFeatures.EPOCH_PER_TRANSACTION : 0);
     }
 }

@@ -13,7 +13,8 @@ public record TransactionRow(
         @Nullable Integer partitions,
         @Nullable Integer timeoutMs,
         @Nullable Long startMs,
-        @Nullable Long updateMs) {
+        @Nullable Long updateMs,
+        @Nullable Integer version) {
     public static final View<TransactionRow> VIEW = View.<TransactionRow>named(
                     "transactions", "A transactional id with its latest transaction")
             .text("transactional_id", "The transactional.id of the producer", TransactionRow::id)
@@ -24,5 +25,9 @@ public record TransactionRow(
             .integer("partitions", "How many partitions the open transaction has", TransactionRow::partitions)
             .integer("timeout_ms", "How long a transaction may last", TransactionRow::timeoutMs)
             .timestamp("started_at", "When the latest transaction began", TransactionRow::startMs)
-            .timestamp("updated_at", "When the state last changed", TransactionRow::updateMs);
+            .timestamp("updated_at", "When the state last changed", TransactionRow::updateMs)
+            .integer(
+                    "transaction_version",
+                    "2 if the producer may use that version for its open or next transaction, else 0",
+                    TransactionRow::version);
 }

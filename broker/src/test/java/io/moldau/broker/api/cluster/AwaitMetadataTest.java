@@ -3,7 +3,7 @@ package io.moldau.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestDispatcher;
-import io.moldau.broker.coordinator.txn.FinalizedFeatures;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.network.RawClient;
 import io.moldau.broker.network.TestBroker;

@@ -2,6 +2,7 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
@@ -170,5 +171,13 @@ public final class OneBroker implements BrokerChannel {
             throw new AssertionError(answers.size() + " answers");
         }
         return answers.get(0);
+    }
+
+    /** The levels of features, which follow this broker's settings and the registrations. */
+    public FeatureLevels followFeatures() {
+        List<FeatureLevels> levels = new ArrayList<>();
+        loop.call(() -> levels.add(FeatureLevels.follow(store, metadata, currentConfig)));
+        scheduler.runReady();
+        return levels.get(0);
     }
 }

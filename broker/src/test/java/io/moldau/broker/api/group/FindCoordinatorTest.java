@@ -22,7 +22,6 @@ import io.moldau.protocol.message.FindCoordinatorResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FindCoordinatorTest {
@@ -30,22 +29,13 @@ class FindCoordinatorTest {
     private final OneBroker broker = new OneBroker(Map.of("offsets.topic.num.partitions", "4"));
     private final GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(broker.metadata::image);
     private final TransactionCoordinatorLookup transactions =
-            new TransactionCoordinatorLookup(broker.store, broker.metadata::image);
+            new TransactionCoordinatorLookup(broker.metadata::image, broker.followFeatures()::coordinatesTransactions);
     private final FindCoordinatorHandler handler = new FindCoordinatorHandler(
             broker.metadata::image,
             lookup,
             new AutoCreation(
                     broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image),
             transactions);
-
-    @BeforeEach
-    void followBrokers() {
-        broker.loop.call(() -> {
-            broker.metadata.listen(transactions::onImage);
-            transactions.onImage(broker.metadata.image());
-        });
-        broker.scheduler.runReady();
-    }
 
     private FindCoordinatorResponse find(int version, int type, String... keys) {
         FindCoordinatorResponse response = handler.answer(

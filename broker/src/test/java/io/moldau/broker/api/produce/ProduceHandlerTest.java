@@ -114,7 +114,8 @@ class ProduceHandlerTest {
                 broker.scheduler.clock(),
                 broker.controllerLoop,
                 new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));
-        return new TransactionVerifier(id -> coordinator, endpoint.listener(), dialer, new SplittableRandom(1), true);
+        return new TransactionVerifier(
+                id -> coordinator, endpoint.listener(), dialer, new SplittableRandom(1), () -> true);
     }
 
     @Test

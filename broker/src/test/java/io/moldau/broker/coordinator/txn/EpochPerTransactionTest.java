@@ -131,7 +131,7 @@ class EpochPerTransactionTest {
     void theLastEpochIsFollowedByANewProducerId() {
         TransactionalProducer last = epoch(producer, TransactionMetadata.LAST_EPOCH);
         scene.loop.call(() -> scene.ids.replay(new TransactionRecord(
-                ID, new TransactionMetadata(last, null, TIMEOUT_MS, TransactionState.EMPTY, Set.of(), -1, 0))));
+                ID, new TransactionMetadata(last, null, TIMEOUT_MS, TransactionState.EMPTY, Set.of(), -1, 0, false))));
         scene.add(last, ZERO);
         assertThat(refusal(last, true)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
         assertThat(scene.markers.get(0).marker().producerId()).isEqualTo(last.id());
@@ -163,6 +163,71 @@ class EpochPerTransactionTest {
         assertThat(end(second, true)).isEqualTo(second);
         scene.add(second, ZERO);
         assertThat(end(second, true)).isEqualTo(epoch(producer, 2));
+    }
+
+    /** Flink commits again what its checkpoint names, with a producer that has heard of no features. */
+    @Test
+    void anEndMayBeRepeatedInTheOlderProtocol() {
+        scene.add(producer, ZERO);
+        TransactionalProducer second = end(producer, true);
+        assertThat(scene.end(producer, true)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+        scene.writeMarkers();
+        scene.failOver();
+        assertThat(scene.end(producer, true)).isEqualTo(ErrorCode.NONE);
+        assertThat(scene.end(producer, false)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(scene.metadata().producer()).isEqualTo(second);
+
+        scene.add(second, ZERO);
+        end(second, false);
+        scene.writeMarkers();
+        assertThat(scene.end(second, true)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(scene.end(second, false)).isEqualTo(ErrorCode.NONE);
+        assertThat(scene.end(producer, true)).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(scene.markers).isEmpty();
+    }
+
+    /** A Java producer that has heard of a lower level sends the last batches of its transaction in the older protocol. */
+    @Test
+    void aVerificationAddsPartitionsToATransactionWithItsOwnEpoch() {
+        scene.add(producer, ZERO);
+        TransactionalProducer second = end(producer, true);
+        scene.writeMarkers();
+        scene.failOver();
+        assertThat(scene.verify(producer, ZERO)).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(scene.verify(second, ZERO)).isEqualTo(ErrorCode.NONE);
+        scene.failOver();
+        assertThat(scene.verify(second, ONE)).isEqualTo(ErrorCode.NONE);
+        end(second, true);
+        assertThat(scene.markers).extracting(Sent::kind).containsExactly("COMMIT [orders-0, orders-1]");
+    }
+
+    @Test
+    void theFirstTransactionHasItsOwnEpochWhileVersionTwoIsOffered() {
+        assertThat(scene.verify(producer, ZERO)).isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
+        scene.offersVersion2 = true;
+        TransactionalProducer next = scene.newProducer();
+        scene.failOver();
+        assertThat(scene.verify(next, ZERO)).isEqualTo(ErrorCode.NONE);
+        assertThat(scene.metadata().partitions()).containsExactly(ZERO);
+    }
+
+    /** The epoch is shared from then on, so a batch may be a late one of the transaction that has ended. */
+    @Test
+    void afterAnEndInTheOlderProtocolAVerificationAddsNothing() {
+        scene.offersVersion2 = true;
+        for (boolean hasPartition : new boolean[] {true, false}) {
+            TransactionalProducer next = scene.newProducer();
+            if (hasPartition) {
+                scene.add(next, ZERO);
+            }
+            assertThat(scene.end(next, false)).isEqualTo(ErrorCode.NONE);
+            scene.writeMarkers();
+            assertThat(scene.verify(next, ONE)).isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
+            scene.add(next, ZERO);
+            assertThat(scene.verify(next, ONE)).isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
+            scene.end(next, true);
+            scene.writeMarkers();
+        }
     }
 
     @Test

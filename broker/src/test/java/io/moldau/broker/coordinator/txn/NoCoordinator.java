@@ -14,7 +14,7 @@ public final class NoCoordinator {
 
     /** For handlers whose tests have no transactions. */
     public static TransactionVerifier verifier() {
-        return new TransactionVerifier(id -> null, "PLAINTEXT", dialer(), new SplittableRandom(1), true);
+        return new TransactionVerifier(id -> null, "PLAINTEXT", dialer(), new SplittableRandom(1), () -> true);
     }
 
     private static Dialer dialer() {

@@ -255,7 +255,7 @@ class TransactionCoordinatorTest {
     void aProducerWithoutEpochsLeftGetsANewId() {
         TransactionalProducer last = epoch(producer, Short.MAX_VALUE - 1);
         scene.loop.call(() -> scene.ids.replay(new TransactionRecord(
-                ID, new TransactionMetadata(last, null, TIMEOUT_MS, TransactionState.EMPTY, Set.of(), -1, 0))));
+                ID, new TransactionMetadata(last, null, TIMEOUT_MS, TransactionState.EMPTY, Set.of(), -1, 0, false))));
         TransactionalProducer next = scene.initProducerId(last).producer();
         assertThat(next.id()).isNotEqualTo(last.id());
         assertThat(next.epoch()).isZero();
@@ -276,7 +276,7 @@ class TransactionCoordinatorTest {
     void timeoutsOutOfBoundsAreRefused() {
         for (int timeoutMs : List.of(-1, 0, scene.config.maxTimeoutMs() + 1)) {
             assertThat(scene.<InitProducerIdResult>call(
-                            reply -> scene.coordinator.initProducerId(ID, timeoutMs, null, reply)))
+                            reply -> scene.coordinator.initProducerId(ID, timeoutMs, null, false, reply)))
                     .extracting(InitProducerIdResult::error)
                     .isEqualTo(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
         }
@@ -285,7 +285,7 @@ class TransactionCoordinatorTest {
     @Test
     void theLongestTimeoutIsAccepted() {
         assertThat(scene.<InitProducerIdResult>call(
-                        reply -> scene.coordinator.initProducerId(ID, scene.config.maxTimeoutMs(), null, reply)))
+                        reply -> scene.coordinator.initProducerId(ID, scene.config.maxTimeoutMs(), null, false, reply)))
                 .extracting(InitProducerIdResult::error)
                 .isEqualTo(ErrorCode.NONE);
     }
@@ -295,8 +295,8 @@ class TransactionCoordinatorTest {
         List<Runnable> delayed = new ArrayList<>();
         scene.producerIdReplies = delayed::add;
         List<ErrorCode> replies = new ArrayList<>();
-        Runnable request =
-                () -> scene.coordinator.initProducerId("new", TIMEOUT_MS, null, result -> replies.add(result.error()));
+        Runnable request = () ->
+                scene.coordinator.initProducerId("new", TIMEOUT_MS, null, false, result -> replies.add(result.error()));
 
         scene.loop.call(request);
         scene.loop.call(request);

@@ -28,7 +28,7 @@ class TransactionRecordFormatTest {
 
     private static TransactionRecord record(TransactionState state, TopicPartition... partitions) {
         return new TransactionRecord(
-                "id", new TransactionMetadata(PRODUCER, null, 60_000, state, Set.of(partitions), 5, 6));
+                "id", new TransactionMetadata(PRODUCER, null, 60_000, state, Set.of(partitions), 5, 6, false));
     }
 
     private String valueOf(TransactionRecord record) {
@@ -91,10 +91,33 @@ class TransactionRecordFormatTest {
             TransactionalProducer next = new TransactionalProducer(7, (short) (previous.id() == 7 ? 2 : 0));
             TransactionRecord ended = new TransactionRecord(
                     "id",
-                    new TransactionMetadata(next, previous, 60_000, TransactionState.COMPLETE_COMMIT, Set.of(), 5, 6));
+                    new TransactionMetadata(
+                            next, previous, 60_000, TransactionState.COMPLETE_COMMIT, Set.of(), 5, 6, true));
             assertThat(valueOf(ended)).startsWith("0001");
             assertThat(read(format.key(ended), format.value(ended))).isEqualTo(ended);
         }
+    }
+
+    /** The last tagged field is Kafka's for the client's transaction version. */
+    @Test
+    void anOpenTransactionWithItsOwnEpochIsKnownAfterwards() {
+        TransactionRecord open = new TransactionRecord(
+                "id",
+                new TransactionMetadata(
+                        PRODUCER,
+                        null,
+                        60_000,
+                        TransactionState.ONGOING,
+                        Set.of(new TopicPartition("t", 3)),
+                        5,
+                        6,
+                        true));
+        String stored = "0001" + "0000000000000007" + "0002" + "0000ea60" + "01"
+                + ("02" + "0274" + "02" + "00000003" + "00")
+                + ("0000000000000006" + "0000000000000005")
+                + ("01" + "02" + "02" + "0002");
+        assertThat(valueOf(open)).isEqualTo(stored);
+        assertThat(read(format.key(open), HexFormat.of().parseHex(stored))).isEqualTo(open);
     }
 
     @Test

@@ -53,6 +53,9 @@ final class TransactionScene {
     TransactionCoordinator coordinator = begin();
     private long nextProducerId = 1_000;
 
+    /** Whether new producers may use transaction version 2. */
+    boolean offersVersion2;
+
     /** Whether producer ids can be had. */
     boolean hasProducerIds = true;
 
@@ -87,8 +90,8 @@ final class TransactionScene {
     }
 
     InitProducerIdResult initProducerId(@Nullable TransactionalProducer expected) {
-        return Objects.requireNonNull(
-                this.<InitProducerIdResult>call(reply -> coordinator.initProducerId(ID, TIMEOUT_MS, expected, reply)));
+        return Objects.requireNonNull(this.<InitProducerIdResult>call(
+                reply -> coordinator.initProducerId(ID, TIMEOUT_MS, expected, offersVersion2, reply)));
     }
 
     /** A new producer takes the id. */

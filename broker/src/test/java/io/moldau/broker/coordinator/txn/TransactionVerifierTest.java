@@ -49,7 +49,7 @@ class TransactionVerifierTest {
                     scheduler.loop("home"),
                     new RpcOptions("1", TIMEOUT_MS, TIMEOUT_MS, 5, ConnectionOptions.defaults())),
             new SplittableRandom(1),
-            true);
+            () -> true);
 
     private void verify(String transactionalId, int epoch, TopicPartition partition) {
         verify(transactionalId, epoch, false, partition);

@@ -1,0 +1,170 @@
+package io.moldau.broker.metadata;
+
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.Feature;
+import io.moldau.controller.store.BrokerAbilities;
+import io.moldau.controller.store.FeatureNode;
+import io.moldau.controller.store.MalformedNodeException;
+import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.StorePaths;
+import io.moldau.controller.store.StoredNode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides the level in force of each {@link Feature}: the lowest of the one that the operator allows and those that the
+ * live brokers know. A broker lists what it knows in its registration. Controllers do not forward that, so each broker
+ * watches all registrations. Written on the controller loop; any thread may ask.
+ */
+public final class FeatureLevels {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevels.class);
+
+    private final MetadataStore store;
+    private final Supplier<MetadataImage> image;
+    private final Supplier<BrokerConfig> config;
+
+    /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. */
+    private final Set<Integer> watched = new HashSet<>();
+
+    private long watchEpoch;
+    private boolean raisedFeatureEpoch;
+
+    /** The registrations read so far. Replaced, never changed. */
+    private volatile Map<Integer, BrokerAbilities> brokers = Map.of();
+
+    private volatile FinalizedFeatures inForce = FinalizedFeatures.UNKNOWN;
+    private volatile boolean mayHaveProducersOfVersion2;
+
+    private FeatureLevels(MetadataStore store, Supplier<MetadataImage> image, Supplier<BrokerConfig> config) {
+        this.store = store;
+        this.image = image;
+        this.config = config;
+    }
+
+    /** Follows the live brokers and the settings; on the controller loop, at startup. */
+    public static FeatureLevels follow(MetadataStore store, MetadataCache metadata, CurrentBrokerConfig config) {
+        FeatureLevels levels = new FeatureLevels(store, metadata::image, config);
+        metadata.listen(levels::onImage);
+        config.listen(changed -> levels.update());
+        levels.onImage(metadata.image());
+        return levels;
+    }
+
+    private void onImage(MetadataImage next) {
+        if (store.watchEpoch() != watchEpoch) {
+            watchEpoch = store.watchEpoch();
+            watched.clear();
+            raisedFeatureEpoch = false;
+        }
+        Set<Integer> ids = new HashSet<>(next.brokers().keySet());
+        ids.addAll(brokers.keySet());
+        ids.stream().filter(watched::add).toList().forEach(this::watchRegistration);
+        update();
+    }
+
+    /**
+     * Reads a registration now and after each of its changes, also when the broker leaves and returns with other
+     * features.
+     */
+    private void watchRegistration(int brokerId) {
+        store.read(StorePaths.broker(brokerId), () -> watchRegistration(brokerId), outcome -> {
+            if (!outcome.isDone()) {
+                watched.remove(brokerId); // and is read again with the next image
+                return;
+            }
+            Map<Integer, BrokerAbilities> next = new HashMap<>(brokers);
+            outcome.value()
+                    .ifPresentOrElse(
+                            node -> next.put(brokerId, abilities(brokerId, node)), () -> next.remove(brokerId));
+            brokers = Map.copyOf(next);
+            update();
+        });
+    }
+
+    private BrokerAbilities abilities(int brokerId, StoredNode registration) {
+        try {
+            BrokerAbilities abilities = BrokerAbilities.of(registration);
+            if (abilities.offersUnasked() && !config.get().settings().isSet(Feature.TRANSACTIONS.key())) {
+                LOG.warn(
+                        "broker {} runs a release that offers transaction version 2 unasked, and this broker turns it"
+                                + " off. To keep it: moldau feature raise transaction.version 2",
+                        brokerId);
+            }
+            return abilities;
+        } catch (MalformedNodeException e) {
+            LOG.error("a broker's registration is ignored: {}", e.getMessage());
+            return BrokerAbilities.NONE;
+        }
+    }
+
+    private void update() {
+        boolean knowsAll = !brokers.isEmpty()
+                && brokers.keySet().containsAll(image.get().brokers().keySet());
+        Map<Feature, Integer> levels = new HashMap<>();
+        for (Feature feature : Feature.all()) {
+            int level = allowed(feature);
+            for (BrokerAbilities broker : brokers.values()) {
+                level = Math.min(level, broker.highest(feature));
+            }
+            if (!knowsAll && level > inForce.level(feature)) {
+                if (inForce.epoch() < 0) {
+                    return; // a lower level would overrule this one in every producer that connects meanwhile
+                }
+                level = inForce.level(feature);
+            }
+            levels.put(feature, level);
+        }
+        for (Feature feature : Feature.all()) {
+            if (levels.getOrDefault(feature, 0) != inForce.level(feature)) {
+                LOG.info("the cluster has {} {}", feature.name(), levels.get(feature));
+            }
+        }
+        inForce = FinalizedFeatures.of(levels);
+        if (inForce.hasEpochPerTransaction()) {
+            mayHaveProducersOfVersion2 = true;
+        }
+        if (mayHaveProducersOfVersion2 && !raisedFeatureEpoch) {
+            raisedFeatureEpoch = true;
+            FeatureNode.raiseEpochAboveZero(store, raised -> raisedFeatureEpoch = raised);
+        }
+    }
+
+    /** The level that the operator allows, which may be above the one in force. */
+    public int allowed(Feature feature) {
+        return feature.allowedBy(config.get().settings());
+    }
+
+    /** The levels in force. */
+    public FinalizedFeatures inForce() {
+        return inForce;
+    }
+
+    /** The ids of the live brokers that do not know this level, sorted. */
+    public List<Integer> lacking(Feature feature, int level) {
+        return brokers.entrySet().stream()
+                .filter(broker -> broker.getValue().highest(feature) < level)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Whether a running producer may have heard of transaction version 2: it was in force while this broker ran, or the
+     * operator has set a level, perhaps to lower it.
+     */
+    public boolean mayHaveProducersOfVersion2() {
+        return mayHaveProducersOfVersion2 || config.get().settings().isSet(Feature.TRANSACTIONS.key());
+    }
+
+    /** Whether a live broker is known to coordinate transactions; early versions of Moldau do not. */
+    public boolean coordinatesTransactions(int brokerId) {
+        return brokers.getOrDefault(brokerId, BrokerAbilities.NONE).coordinatesTransactions();
+    }
+}

@@ -1,0 +1,51 @@
+package io.moldau.controller.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.moldau.config.Feature;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What a live broker can do, according to its registration. The highest level of a feature is a field of its own, such as
+ * {@code moldau_transaction_version}: Kafka ignores those, while its controllers refuse a broker with anything in
+ * {@code features}.
+ *
+ * @param offersUnasked whether the broker offers transaction version 2 whatever the operator allows, as release 0.2.0
+ *     does
+ */
+public record BrokerAbilities(boolean coordinatesTransactions, Map<Feature, Integer> levels, boolean offersUnasked) {
+
+    public static final BrokerAbilities NONE = new BrokerAbilities(false, Map.of(), false);
+
+    /**
+     * Reads a registration.
+     *
+     * @throws MalformedNodeException if the node is no JSON object
+     */
+    public static BrokerAbilities of(StoredNode registration) {
+        JsonNode root = Json.parse("registration of a broker", registration.data());
+        Map<Feature, Integer> levels = new HashMap<>();
+        Feature.all()
+                .forEach(
+                        feature -> levels.put(feature, root.path(field(feature)).asInt(0)));
+        return new BrokerAbilities(
+                BrokerNode.coordinatesTransactions(registration),
+                Map.copyOf(levels),
+                root.has(field(Feature.TRANSACTIONS)) && !root.has(BrokerNode.HOLDS));
+    }
+
+    /** Adds the levels of this release to a registration. */
+    static void addTo(ObjectNode registration) {
+        Feature.all().forEach(feature -> registration.put(field(feature), feature.highest()));
+    }
+
+    private static String field(Feature feature) {
+        return feature.key().replace('.', '_');
+    }
+
+    /** The highest level that the broker knows; 0 for a Kafka broker. */
+    public int highest(Feature feature) {
+        return levels.getOrDefault(feature, 0);
+    }
+}
