@@ -174,6 +174,9 @@ class ReleasedJsonIT {
         command("acl list");
         command("acl test", "--user", "alice", "--topic", "orders", "--operation", "Read");
         command("quota list");
+        command("feature raise", "transaction.version", "--dry-run");
+        command("feature lower", "transaction.version", "--dry-run");
+        command("feature list");
         command("user list");
         command("rules list");
         commandUntil("violated", "invariants", "--wait", "0");

@@ -19,6 +19,8 @@ import io.moldau.cli.coordinator.CoordinatorDescribe;
 import io.moldau.cli.coordinator.CoordinatorLog;
 import io.moldau.cli.diagnosis.ClusterHealth;
 import io.moldau.cli.diagnosis.Doctor;
+import io.moldau.cli.feature.FeatureChange;
+import io.moldau.cli.feature.FeatureList;
 import io.moldau.cli.group.GroupDelete;
 import io.moldau.cli.group.GroupDescribe;
 import io.moldau.cli.group.GroupList;
@@ -37,6 +39,7 @@ import io.moldau.cli.kafka.KafkaConsumerPerfTest;
 import io.moldau.cli.kafka.KafkaDelegationTokens;
 import io.moldau.cli.kafka.KafkaDeleteRecords;
 import io.moldau.cli.kafka.KafkaDumpLog;
+import io.moldau.cli.kafka.KafkaFeatures;
 import io.moldau.cli.kafka.KafkaGetOffsets;
 import io.moldau.cli.kafka.KafkaLeaderElection;
 import io.moldau.cli.kafka.KafkaLogDirs;
@@ -234,6 +237,12 @@ final class Commands {
                 .add("quorum add", "Make a broker a voter", c -> QuorumAlter.add(c, admins))
                 .add("quorum remove", "Make a voter an observer", c -> QuorumAlter.remove(c, admins))
                 .add(
+                        "feature list",
+                        "Show the levels of the features that Kafka 3.9 lacks",
+                        c -> new FeatureList(c, admins))
+                .add("feature raise", "Turn a feature on, or raise its level", c -> new FeatureChange.Raise(c, admins))
+                .add("feature lower", "Turn a feature off, or lower its level", c -> new FeatureChange.Lower(c, admins))
+                .add(
                         "migrate",
                         "Move the metadata from ZooKeeper to a quorum, or back",
                         c -> new Migrate(c, admins, Pause::real))
@@ -321,6 +330,7 @@ final class Commands {
                 .add("kafka-consumer-groups", "", c -> new KafkaConsumerGroups(c, admins))
                 .add("kafka-delegation-tokens", "", c -> new KafkaDelegationTokens(c, admins))
                 .add("kafka-delete-records", "", c -> new KafkaDeleteRecords(c, admins))
+                .add("kafka-features", "", c -> new KafkaFeatures(c, admins))
                 .add("kafka-get-offsets", "", c -> new KafkaGetOffsets(c, admins))
                 .add("kafka-broker-api-versions", "", c -> new KafkaBrokerApiVersions(c, admins))
                 .add("kafka-dump-log", "", KafkaDumpLog::new)

@@ -9,6 +9,7 @@ import io.moldau.admin.ConfigAdmin;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.CoordinatorAdmin;
 import io.moldau.admin.CoordinatorDescription;
+import io.moldau.admin.FeatureAdmin;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.JobAdmin;
 import io.moldau.admin.LogAdmin;
@@ -40,6 +41,7 @@ import java.util.function.Supplier;
 /** A cluster in memory, of one broker unless a test adds more. */
 public final class FakeAdmin implements Admin {
     public final FakeQueries queries = new FakeQueries();
+    public final FakeFeatures features = new FakeFeatures();
 
     public final Map<String, TopicDescription> topics = new TreeMap<>();
     public final List<BrokerDescription> brokers =
@@ -160,6 +162,11 @@ public final class FakeAdmin implements Admin {
     @Override
     public RuleAdmin rules() {
         return rules;
+    }
+
+    @Override
+    public FeatureAdmin features() {
+        return features;
     }
 
     @Override

@@ -273,6 +273,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public FeatureAdmin features() {
+        return new ClusterFeatureLevels(router, configs());
+    }
+
+    @Override
     public StrayAdmin strays() {
         return new ClusterStrays(router);
     }

@@ -23,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * The brokers of a cluster, its controller, and the health of its partitions.
  *
  * @param versions of Moldau, by broker; Kafka's brokers have none
+ * @param features the levels in force, by name
  */
-public record ClusterReport(ClusterDescription cluster, PartitionHealth health, SortedMap<Integer, String> versions) {
+public record ClusterReport(
+        ClusterDescription cluster,
+        PartitionHealth health,
+        SortedMap<Integer, String> versions,
+        SortedMap<String, Integer> features) {
 
     /** Asks for the current state. */
     public static ClusterReport of(Admin admin) {
@@ -35,11 +40,14 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health, 
         cluster.brokers().forEach(broker -> asked.put(broker.id(), admin.version(broker.id())));
         SortedMap<Integer, String> versions = new TreeMap<>();
         asked.forEach((id, answer) -> answer.join().ifPresent(version -> versions.put(id, version)));
+        SortedMap<String, Integer> features = new TreeMap<>();
+        Futures.await(admin.features().offers()).forEach(offer -> features.put(offer.name(), offer.level()));
         return new ClusterReport(
                 cluster,
                 PartitionHealth.of(
                         cluster.topics(), Futures.await(admin.configs().minInSyncReplicas(names))),
-                versions);
+                versions,
+                features);
     }
 
     /** One row for each live broker. */
@@ -91,6 +99,7 @@ public record ClusterReport(ClusterDescription cluster, PartitionHealth health, 
         document.put("offline", health.offline());
         document.put("below_min_in_sync", health.belowMinInSync());
         document.put("versions", versions);
+        document.put("features", features);
         return document;
     }
 }

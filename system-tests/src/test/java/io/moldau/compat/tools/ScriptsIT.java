@@ -47,6 +47,7 @@ class ScriptsIT {
             "kafka-delegation-tokens",
             "kafka-delete-records",
             "kafka-dump-log",
+            "kafka-features",
             "kafka-get-offsets",
             "kafka-leader-election",
             "kafka-log-dirs",

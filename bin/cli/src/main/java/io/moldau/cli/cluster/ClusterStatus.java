@@ -52,5 +52,10 @@ public final class ClusterStatus extends AdminCommand {
                 .forEach((id, version) -> brokers.computeIfAbsent(version, first -> new StringJoiner(","))
                         .add(id.toString()));
         brokers.forEach((version, ids) -> out.println("Moldau " + Untrusted.visible(version) + " runs on " + ids));
+        report.features().forEach((name, level) -> {
+            if (level > 0) {
+                out.println("Feature " + Untrusted.visible(name) + " has level " + level);
+            }
+        });
     }
 }

@@ -289,6 +289,14 @@ class FaultsTest {
                                 .forEach(id -> c.set(
                                         id, "num.io.threads", id == 3 ? "4" : "8", ConfigSource.STATIC_BROKER_CONFIG))),
                 fault(
+                        SetupCheck.FEATURE_HELD_BACK,
+                        "Kafka beside a raised level",
+                        "transaction.version has the stored level 2, which Kafka on broker 3 keeps out of force",
+                        c -> {
+                            c.set(1, "moldau.transaction.version", "2", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+                            c.probes.put(3, new Answered(3, "c", 1, Map.of(1, new Probe.Versions(0, 16)), null, 1));
+                        }),
+                fault(
                         SetupCheck.DIFFERENT_VERSIONS,
                         "an upgrade that was not finished",
                         "different versions of their software",

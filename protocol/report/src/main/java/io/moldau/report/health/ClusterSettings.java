@@ -78,6 +78,14 @@ public record ClusterSettings(
                                         value(values, "zookeeper.connect", "").isEmpty()))));
     }
 
+    /** The highest numeric value that a broker has, or 0. */
+    long highestOfBrokers(String key) {
+        return brokers.values().stream()
+                .mapToLong(values -> Long.parseLong(value(values, key, "0").strip()))
+                .max()
+                .orElse(0);
+    }
+
     /** The throttles in the settings of topics and in the dynamic settings of brokers. */
     List<Throttle> throttles() {
         List<Throttle> found = new ArrayList<>();

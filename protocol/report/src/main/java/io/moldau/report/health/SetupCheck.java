@@ -8,6 +8,7 @@ import static io.moldau.report.health.Severity.RISK;
 import io.moldau.admin.Probe.Answered;
 import io.moldau.admin.Probe.Versions;
 import io.moldau.admin.TopicDescription;
+import io.moldau.config.Feature;
 import io.moldau.config.KeyTable;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Untrusted;
@@ -300,6 +301,28 @@ enum SetupCheck implements Check {
                             .toList());
         }
     },
+    FEATURE_HELD_BACK {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            // Only Moldau tells a probe its time.
+            List<Integer> kafka = facts.probes().entrySet().stream()
+                    .filter(probe -> probe.getValue() instanceof Answered answered && answered.aheadMs() == null)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            for (Feature feature : Feature.all()) {
+                long level = facts.settings().highestOfBrokers(feature.key());
+                if (level > 0 && !kafka.isEmpty()) {
+                    findings.add(
+                            RISK,
+                            feature.name() + " has the stored level " + level + ", which Kafka on broker " + some(kafka)
+                                    + " keeps out of force",
+                            "clients that have used the level may fail there, and it returns whenever Kafka is down",
+                            "moldau feature lower " + feature.name());
+                }
+            }
+        }
+    },
+
     DIFFERENT_VERSIONS {
         @Override
         public void examine(Facts facts, Findings findings) {
