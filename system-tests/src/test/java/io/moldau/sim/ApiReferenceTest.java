@@ -45,7 +45,7 @@ class ApiReferenceTest {
             ## Kafka's APIs
 
             The column of Kafka has the stable versions of Apache Kafka 3.9.2. Moldau's versions above those are Kafka 4's, for
-            [transaction version 2](../compatibility.md#transaction-version-2-and-the-way-back-to-kafka).
+            [transaction version 2](../operate/features.md#transaction-version-2).
 
             """;
     private static final String OWN = """

@@ -28,6 +28,7 @@ import io.moldau.sim.plant.ReadsUncommitted;
 import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
+import io.moldau.sim.plant.TrustsOlderBatches;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
@@ -131,6 +132,12 @@ class PlantedBugsTest {
     @Tag("chaos") // found in the second run
     void takingALateMarkerForTheNext() {
         assertFoundInTransactions(() -> new RepeatsMarkers(true), 20);
+    }
+
+    @Test
+    @Tag("chaos") // needs a producer that changes its version
+    void trustingTheLastBatchOfALoweredTransaction() {
+        assertFoundInTransactions(TrustsOlderBatches::new, 20);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.moldau.sim.check.Retained;
 import io.moldau.sim.check.Rule;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
+import io.moldau.sim.client.SimFeatures;
 import io.moldau.sim.client.SimMember;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimTransactions;
@@ -60,6 +61,7 @@ final class Simulation implements Run {
     private final Consumption consumption = new Consumption(GROUP);
     private @Nullable ChangingTopic changing;
     private @Nullable SimTransactions transactions;
+    private @Nullable SimFeatures features;
     private @Nullable CommittedTransactions committed;
     private final Map<String, String> settings = new HashMap<>();
     private boolean stranded;
@@ -191,12 +193,16 @@ final class Simulation implements Run {
                 create(TRANSACTIONS_TOPIC);
                 transactions = world.transactions(TRANSACTIONS_TOPIC, PARTITIONS);
                 committed = world.committedReader(TRANSACTIONS_TOPIC, PARTITIONS);
+                features = world.features();
             }
         }
     }
 
     private void endFaults() {
         world.timeline().note("NO MORE FAULTS");
+        if (features != null) {
+            features.finish();
+        }
         world.network().heal();
         SimNode broken = null;
         for (SimNode node : world.brokers()) {

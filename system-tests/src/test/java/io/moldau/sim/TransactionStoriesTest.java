@@ -1,6 +1,9 @@
 package io.moldau.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.moldau.sim.check.CommittedTransactions;
+import io.moldau.sim.client.SimFeatures;
 import io.moldau.sim.client.SimTransactions;
 import io.moldau.sim.plant.RepeatsMarkers;
 import java.util.Map;
@@ -44,6 +47,20 @@ class TransactionStoriesTest {
         world.runUntil(() -> reader.hasAllBefore(last), 60_000, "all committed transactions are read");
         CommittedTransactions second = world.committedReader(TOPIC, PARTITIONS);
         world.runUntil(() -> second.hasAllBefore(last), 60_000, "a second reader reads all committed transactions");
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4})
+    void theLevelRisesAndFallsUnderAProducer(long seed) {
+        World world = new World(seed);
+        world.addBrokers(3, SETTINGS);
+        SimTransactions transactions = world.transactions(TOPIC, PARTITIONS).preferringEpochs();
+        CommittedTransactions reader = world.committedReader(TOPIC, PARTITIONS);
+        SimFeatures features = world.features();
+        world.runUntil(() -> transactions.switches() >= 3, 60_000, "transactions that change their version");
+        assertThat(features.changes()).isGreaterThanOrEqualTo(5);
+        int last = transactions.count() + 2;
+        world.runUntil(() -> reader.hasAllBefore(last), 60_000, "all committed transactions are read");
     }
 
     /** Partitions know them from the markers of the next transactions (KIP-1228). */

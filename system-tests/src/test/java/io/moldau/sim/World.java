@@ -13,6 +13,7 @@ import io.moldau.sim.check.Invariants;
 import io.moldau.sim.check.ReadRules;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
+import io.moldau.sim.client.SimFeatures;
 import io.moldau.sim.client.SimMember;
 import io.moldau.sim.client.SimOldClient;
 import io.moldau.sim.client.SimOperator;
@@ -277,6 +278,11 @@ public final class World {
     /** Starts a client that writes transactions to all partitions of a topic. */
     public SimTransactions transactions(String topic, int partitions) {
         return new SimTransactions(this, newClient(), topic, partitions).start();
+    }
+
+    /** Starts an operator who raises and lowers the levels of features. */
+    SimFeatures features() {
+        return new SimFeatures(this, new SimProcess("features", timeline, new SimClock(timeline))).start();
     }
 
     /** Starts a read_committed consumer of such transactions. */

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -49,6 +50,9 @@ import java.util.stream.IntStream;
  * A transactional producer of its own making: it writes a record to each partition of a topic in one transaction, ends
  * it, and begins the next. Some transactions are aborted. By chance it speaks transaction version 2 (KIP-890) or the
  * one before.
+ *
+ * <p>It follows the level as Kafka's Java producer does: when that falls, it sends the last batch of its transaction in the
+ * older version. Now and then it forgets the features that it has heard, like a new process, to get version 2 again.
  */
 public final class SimTransactions {
 
@@ -61,15 +65,17 @@ public final class SimTransactions {
     private static final int TIMEOUT_MS = 2_000;
     private static final int TRANSACTION_TIMEOUT_MS = 600_000;
     private static final int MAX_PAUSE_MS = 60;
+    private static final int FORGETS_EVERY = 5;
     private static final int NONE = -1;
 
     private final String topic;
     private final int partitions;
     private final SimLoop loop;
     private final RandomGenerator chance;
-    private final ClusterClient client;
-    private final boolean prefersEpochs;
+    private final Supplier<ClusterClient> clients;
 
+    private ClusterClient client;
+    private boolean prefersEpochs;
     private int coordinator = NONE;
     private long producerId = NONE;
     private short epoch;
@@ -87,6 +93,15 @@ public final class SimTransactions {
     /** How many partitions have its record. */
     private int written;
 
+    /** Whether no transaction has had the epoch. */
+    private boolean isEpochNew;
+
+    /** Whether the last transaction was of version 2 throughout, so that the next one begins in it. */
+    private boolean followsEpoch;
+
+    private boolean isInitializing;
+    private boolean isSwitching;
+    private int switches;
     private boolean ending;
 
     public SimTransactions(World world, SimProcess process, String topic, int partitions) {
@@ -94,13 +109,15 @@ public final class SimTransactions {
         this.partitions = partitions;
         this.loop = process.loop("transactions");
         this.chance = process.newChance();
-        this.client = new ClusterClient(
+        var transport = world.network().transport(process.name(), process, List.of(loop));
+        this.clients = () -> new ClusterClient(
                 ClientConfig.of(Map.of("bootstrap.servers", world.bootstrap(), "metadata.max.age.ms", "2000")),
                 true,
-                world.network().transport(process.name(), process, List.of(loop)),
+                transport,
                 loop,
                 process.clock(),
                 process.newChance());
+        this.client = clients.get();
         this.prefersEpochs = chance.nextBoolean();
     }
 
@@ -119,6 +136,17 @@ public final class SimTransactions {
     /** How many transactions are decided. The markers of the last may still be on their way. */
     public int count() {
         return transaction;
+    }
+
+    /** Uses version 2 wherever it may, whatever chance has chosen. */
+    public SimTransactions preferringEpochs() {
+        prefersEpochs = true;
+        return this;
+    }
+
+    /** How many transactions have begun in version 2, and sent their last batch in the one before. */
+    public int switches() {
+        return switches;
     }
 
     /** The broker that coordinated last. */
@@ -147,20 +175,8 @@ public final class SimTransactions {
                             response ->
                                     coordinator = response.coordinators().get(0).nodeId())
                     .withVersions(BATCHED_COORDINATORS, BATCHED_COORDINATORS));
-        } else if (producerId == NONE) {
-            client.send(
-                    coordinator,
-                    call(
-                            InitProducerIdRequest.builder()
-                                    .transactionalId(ID)
-                                    .transactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
-                                    .build(),
-                            InitProducerIdResponse.class,
-                            InitProducerIdResponse::errorCode,
-                            response -> {
-                                producerId = response.producerId();
-                                epoch = response.producerEpoch();
-                            }));
+        } else if (producerId == NONE || isInitializing) {
+            initialize();
         } else if (!isOpen) {
             begin();
         } else if (written < partitions) {
@@ -178,9 +194,46 @@ public final class SimTransactions {
         }
     }
 
+    /** Gets the first epoch or, for a change to version 2, the next one. */
+    private void initialize() {
+        boolean isRepeated = isInitializing;
+        isInitializing = true;
+        InitProducerIdRequest request = InitProducerIdRequest.builder()
+                .transactionalId(ID)
+                .transactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
+                .producerId(producerId)
+                .producerEpoch(producerId == NONE ? NONE : epoch)
+                .build();
+        client.send(
+                coordinator,
+                call(
+                        request,
+                        InitProducerIdResponse.class,
+                        response -> isRepeated && isFenced(response) ? ErrorCode.NONE.code() : response.errorCode(),
+                        response -> {
+                            if (isFenced(response)) {
+                                // The first answer got lost, and only the coordinator that gave it knew the epoch
+                                // before.
+                                epoch++;
+                                return;
+                            }
+                            producerId = response.producerId();
+                            epoch = response.producerEpoch();
+                            sequence = 0;
+                            isEpochNew = true;
+                            isInitializing = false;
+                        }));
+    }
+
+    private static boolean isFenced(InitProducerIdResponse response) {
+        return response.errorCode() == ErrorCode.PRODUCER_FENCED.code();
+    }
+
     private void begin() {
-        hasEpoch = prefersEpochs && client.features().hasEpochPerTransaction();
-        if (hasEpoch) {
+        hasEpoch = followsEpoch || (prefersEpochs && client.features().hasEpochPerTransaction());
+        if (hasEpoch && !isEpochNew) {
+            initialize();
+        } else if (hasEpoch) {
             isOpen = true;
             later();
         } else {
@@ -199,12 +252,23 @@ public final class SimTransactions {
         transaction++;
         isOpen = false;
         written = 0;
+        isEpochNew = hasEpoch;
+        followsEpoch = hasEpoch && !isSwitching;
+        switches += isSwitching ? 1 : 0;
+        isSwitching = false;
         if (hasEpoch) {
             producerId = response.producerId();
             epoch = response.producerEpoch();
             sequence = 0;
         } else {
             sequence++;
+            if (prefersEpochs && transaction % FORGETS_EVERY == 0) {
+                ClusterClient before = client;
+                loop.execute(before::close);
+                client = clients.get();
+                client.addTopics(List.of(topic));
+                coordinator = NONE;
+            }
         }
     }
 
@@ -214,10 +278,15 @@ public final class SimTransactions {
             client.refreshMetadata();
             later();
         } else {
+            isSwitching |= followsEpoch
+                    && written == partitions - 1
+                    && !client.features().hasEpochPerTransaction();
             client.send(
                     leader.id(),
                     call(produce(written), ProduceResponse.class, SimTransactions::error, response -> written++)
-                            .withVersions(0, hasEpoch ? JOINING_PRODUCE_VERSION : JOINING_PRODUCE_VERSION - 1));
+                            .withVersions(
+                                    0,
+                                    hasEpoch && !isSwitching ? JOINING_PRODUCE_VERSION : JOINING_PRODUCE_VERSION - 1));
         }
     }
 
