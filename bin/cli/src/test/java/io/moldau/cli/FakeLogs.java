@@ -2,8 +2,11 @@ package io.moldau.cli;
 
 import io.moldau.admin.LogAdmin;
 import io.moldau.admin.LogDirDescription;
+import io.moldau.admin.LogDirDescription.ReplicaLog;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.SegmentDescription;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,6 +108,44 @@ public final class FakeLogs implements LogAdmin {
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> ends(int broker, Collection<TopicPartition> replicas) {
         return ends(replicas).thenApply(PartialResult::all);
+    }
+
+    /** Refuses a directory that is not there; a copy appears at once, and stays until {@link #finishMoves}. */
+    @Override
+    public CompletableFuture<Map<TopicPartition, ApiException>> move(int broker, Map<TopicPartition, String> targets) {
+        Map<TopicPartition, ApiException> refused = new TreeMap<>();
+        List<LogDirDescription> own = directories(broker).join();
+        targets.forEach((partition, path) -> {
+            LogDirDescription target = own.stream()
+                    .filter(each -> each.path().equals(path))
+                    .findFirst()
+                    .orElse(null);
+            if (target == null) {
+                refused.put(partition, new ApiException(ErrorCode.LOG_DIR_NOT_FOUND));
+            } else if (own.stream().noneMatch(each -> each.replicas().containsKey(partition))) {
+                refused.put(partition, new ApiException(ErrorCode.REPLICA_NOT_AVAILABLE));
+            } else {
+                own.forEach(
+                        each -> each.replicas().computeIfPresent(partition, (same, log) -> log.future() ? null : log));
+                target.replicas().putIfAbsent(partition, new ReplicaLog(0, 1, true));
+            }
+        });
+        return CompletableFuture.completedFuture(refused);
+    }
+
+    /** Puts each replica in the place of its copy. */
+    public void finishMoves() {
+        for (LogDirDescription target : directories) {
+            Map.copyOf(target.replicas()).forEach((partition, copy) -> {
+                for (LogDirDescription source : directories(target.broker()).join()) {
+                    if (copy.future()
+                            && !source.path().equals(target.path())
+                            && source.replicas().containsKey(partition)) {
+                        target.replicas().put(partition, source.replicas().remove(partition));
+                    }
+                }
+            });
+        }
     }
 
     @Override

@@ -52,7 +52,7 @@ class StateMetricsTest {
     }
 
     private static ReplicaRow replica(TopicPartition id, Role role) {
-        return new ReplicaRow(id, null, role, 1, "/d", true, 100, 1, 3, 8, 8, 9, 0, 0, Long.MAX_VALUE, false);
+        return new ReplicaRow(id, null, role, 1, "/d", true, 100, 1, 3, 8, 8, 9, 0, 0, Long.MAX_VALUE, false, null);
     }
 
     @Test

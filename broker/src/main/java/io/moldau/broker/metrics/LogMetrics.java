@@ -2,10 +2,12 @@ package io.moldau.broker.metrics;
 
 import io.moldau.broker.inspect.snapshot.LogDirRow;
 import io.moldau.broker.inspect.snapshot.ReplicaRow;
+import io.moldau.broker.log.FutureLog;
 import io.moldau.broker.log.clean.CleaningResult;
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.protocol.metrics.Distribution;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The metrics of the log directories and of their cleaner. */
@@ -26,6 +28,7 @@ public record LogMetrics(LogStore store, MetricTable table) {
                 "time-since-last-run-ms",
                 () -> table.clock().monotonicMs() - store.cleaner().roundMs());
         cleanings();
+        moves();
         for (String directory : logDirs) {
             directories.gauge("LogDirectoryOffline", () -> isOffline(directory) ? 1 : 0, "logDirectory", directory);
             cleaner.gauge(
@@ -36,6 +39,23 @@ public record LogMetrics(LogStore store, MetricTable table) {
                     "logDirectory",
                     directory);
         }
+    }
+
+    private void moves() {
+        MetricGroup moves = table.server("ReplicaAlterLogDirsManager");
+        moves.gauge("MaxLag", this::maxMoveLag, "clientId", "ReplicaAlterLogDirs");
+        // Moves have no threads that could die, and one that fails ends with its job.
+        moves.gauge("DeadThreadCount", () -> 0, "clientId", "ReplicaAlterLogDirs");
+        moves.gauge("FailedPartitionsCount", () -> 0, "clientId", "ReplicaAlterLogDirs");
+    }
+
+    private long maxMoveLag() {
+        return table.snapshot().replicas().values().stream()
+                .map(ReplicaRow::future)
+                .filter(Objects::nonNull)
+                .mapToLong(FutureLog::offsetLag)
+                .max()
+                .orElse(0);
     }
 
     private void cleanings() {

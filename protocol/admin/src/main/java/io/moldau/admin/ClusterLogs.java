@@ -4,6 +4,10 @@ import io.moldau.admin.LogDirDescription.ReplicaLog;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.AlterReplicaLogDirsRequest;
+import io.moldau.protocol.message.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
+import io.moldau.protocol.message.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
+import io.moldau.protocol.message.AlterReplicaLogDirsResponse;
 import io.moldau.protocol.message.DeleteRecordsRequest;
 import io.moldau.protocol.message.DeleteRecordsRequest.DeleteRecordsPartition;
 import io.moldau.protocol.message.DeleteRecordsRequest.DeleteRecordsTopic;
@@ -266,6 +270,48 @@ final class ClusterLogs implements LogAdmin {
                     return answer.results().stream()
                             .map(result -> description(broker, result))
                             .toList();
+                });
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, ApiException>> move(
+            int broker, Map<TopicPartition, String> directories) {
+        Map<String, List<TopicPartition>> byDirectory = new TreeMap<>();
+        directories.forEach((partition, path) ->
+                byDirectory.computeIfAbsent(path, any -> new ArrayList<>()).add(partition));
+        AlterReplicaLogDirsRequest request = new AlterReplicaLogDirsRequest(byDirectory.entrySet().stream()
+                .map(directory -> new AlterReplicaLogDir(
+                        directory.getKey(),
+                        TopicPartition.byTopic(directory.getValue(), TopicPartition::partition).entrySet().stream()
+                                .map(topic -> new AlterReplicaLogDirTopic(topic.getKey(), topic.getValue()))
+                                .toList()))
+                .toList());
+        return router.sendToBroker(
+                broker, request, request.apiKey().highestVersion(), AlterReplicaLogDirsResponse.class, answer -> {
+                    Map<TopicPartition, ApiException> refused = new TreeMap<>();
+                    answer.results()
+                            .forEach(topic -> topic.partitions().forEach(each -> {
+                                var partition = new TopicPartition(topic.topicName(), each.partitionIndex());
+                                ErrorCode error = ErrorCode.of(each.errorCode());
+                                if (error != ErrorCode.NONE) {
+                                    refused.put(partition, moveRefusal(error, directories.getOrDefault(partition, "")));
+                                }
+                            }));
+                    return refused;
+                });
+    }
+
+    /** The response has no messages, and the usual ones of these codes would mislead. */
+    private static ApiException moveRefusal(ErrorCode error, String path) {
+        return new ApiException(
+                error,
+                switch (error) {
+                    case LOG_DIR_NOT_FOUND -> "the broker has no log directory " + path;
+                    case INVALID_REPLICA_ASSIGNMENT -> path + " is cordoned";
+                    case INVALID_TOPIC_EXCEPTION -> "the name of the topic is too long for the directory of a copy";
+                    case KAFKA_STORAGE_ERROR ->
+                        "a log directory of the broker is offline, or " + path + " cannot take the log";
+                    default -> error.message();
                 });
     }
 

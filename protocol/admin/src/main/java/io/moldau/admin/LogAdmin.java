@@ -1,5 +1,6 @@
 package io.moldau.admin;
 
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.List;
@@ -65,6 +66,19 @@ public interface LogAdmin {
      * @return the new start of the log
      */
     CompletableFuture<Long> deleteRecords(TopicPartition partition, long before);
+
+    /**
+     * Begins to move replicas of one broker to its log directories, in place of the moves that are under way. Naming
+     * the present directory cancels a move. {@link #directories(int)} shows the copies until the moves have ended.
+     *
+     * @param directories the absolute path for each partition, as in {@link LogDirDescription#path()}
+     * @return why partitions were refused. With REPLICA_NOT_AVAILABLE and UNKNOWN_TOPIC_OR_PARTITION the broker has no
+     *     such replica, and creates it in that directory if it gets one before its next restart
+     */
+    default CompletableFuture<Map<TopicPartition, ApiException>> move(
+            int broker, Map<TopicPartition, String> directories) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("moves between log directories"));
+    }
 
     /** The log directories of one broker. */
     CompletableFuture<List<LogDirDescription>> directories(int broker);

@@ -21,21 +21,26 @@ public final class LogDirReport {
                 "replicas",
                 "log_bytes",
                 "disk_bytes",
-                "disk_free_bytes");
+                "disk_free_bytes",
+                "future_replicas");
     }
 
     private static LogDirUsage usage(LogDirDescription directory) {
         long logBytes = directory.replicas().values().stream()
                 .mapToLong(ReplicaLog::bytes)
                 .sum();
+        long futures = directory.replicas().values().stream()
+                .filter(ReplicaLog::future)
+                .count();
         return new LogDirUsage(
                 directory.broker(),
                 directory.path(),
                 directory.online(),
-                directory.replicas().size(),
+                directory.replicas().size() - futures,
                 logBytes,
                 directory.totalBytes(),
                 directory.usableBytes(),
-                null);
+                null,
+                futures);
     }
 }

@@ -15,19 +15,38 @@ public record LogDirUsage(
         long logBytes,
         long diskBytes,
         long freeBytes,
-        @Nullable Long growthBytesPerSecond) {
+        @Nullable Long growthBytesPerSecond,
+        long futureReplicas) {
+
+    /** A log directory to which no replica is moving. */
+    public LogDirUsage(
+            int broker,
+            String logDir,
+            boolean isOnline,
+            long replicas,
+            long logBytes,
+            long diskBytes,
+            long freeBytes,
+            @Nullable Long growthBytesPerSecond) {
+        this(broker, logDir, isOnline, replicas, logBytes, diskBytes, freeBytes, growthBytesPerSecond, 0);
+    }
+
     public static final View<LogDirUsage> VIEW = View.<LogDirUsage>named("log_dirs", "A log directory and its disk")
             .integer("broker", "The broker that has it", LogDirUsage::broker)
             .text("log_dir", "Its path, as in log.dirs", LogDirUsage::logDir)
             .bool("online", "False from its first failure until the broker restarts", LogDirUsage::isOnline)
             .integer("replicas", "How many replicas it holds", LogDirUsage::replicas)
-            .integer("log_bytes", "The size of their segments", LogDirUsage::logBytes)
+            .integer("log_bytes", "The size of their segments, and of the copies of moves", LogDirUsage::logBytes)
             .integer("disk_bytes", "The size of its disk", row -> known(row.diskBytes))
             .integer("disk_free_bytes", "The free space on its disk", row -> known(row.freeBytes))
             .integer(
                     "growth_bytes_per_sec",
                     "How fast the free space shrank in the last 15 minutes; negative if it grew",
-                    LogDirUsage::growthBytesPerSecond);
+                    LogDirUsage::growthBytesPerSecond)
+            .integer(
+                    "future_replicas",
+                    "How many replicas are moving here from other directories",
+                    LogDirUsage::futureReplicas);
 
     private static @Nullable Long known(long bytes) {
         return bytes < 0 ? null : bytes;

@@ -13,7 +13,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code moldau job list}. */
-@Command(description = "Lists the background work of all brokers: reassignment, recovery, compaction, audit and scan.")
+@Command(
+        description =
+                "Lists the background work of all brokers: reassignment, recovery, compaction, audit, scan and move.")
 public final class JobList extends AdminCommand {
     @Option(
             names = {"-a", "--all"},

@@ -11,12 +11,14 @@ import io.moldau.admin.TopicDescription;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.placement.LogDirMoves;
 import io.moldau.cli.placement.Plan.Move;
 import io.moldau.cli.placement.ReassignmentFile;
 import io.moldau.cli.placement.Throttle;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Json;
+import io.moldau.report.Pause;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -42,7 +44,7 @@ import picocli.CommandLine.Option;
 /** {@code kafka-reassign-partitions}. */
 @Command(
         description = {
-            "Moves partitions to the brokers that a file names, with the options of Kafka's tool.",
+            "Moves partitions to the brokers and log directories that a file names, as Kafka's tool does.",
             "moldau partition reassign also waits for the end."
         })
 public final class KafkaReassignPartitions extends KafkaCommand {
@@ -80,14 +82,16 @@ public final class KafkaReassignPartitions extends KafkaCommand {
     @Option(names = "--preserve-throttles", description = "Do not remove the throttle")
     private boolean preserveThrottles;
 
-    @SuppressWarnings("UnusedVariable") // for moves between log directories, of which there are none
-    @Option(names = "--timeout", paramLabel = "<ms>", description = "Accepted, and without an effect")
-    private long timeoutMs;
+    @Option(
+            names = "--timeout",
+            paramLabel = "<ms>",
+            description = "How long to wait for a new replica whose log directory the file names")
+    private long timeoutMs = 10_000;
 
     @Option(
             names = "--replica-alter-log-dirs-throttle",
             paramLabel = "<bytes/s>",
-            description = "Not supported: no replica moves between the log directories of its broker")
+            description = "With --execute: the limit of each broker for moves between its log directories")
     private @Nullable Long logDirsThrottle;
 
     @Mixin
@@ -100,10 +104,6 @@ public final class KafkaReassignPartitions extends KafkaCommand {
 
     @Override
     int run(Admin admin, Console console) {
-        if (logDirsThrottle != null) {
-            throw new Failure("--replica-alter-log-dirs-throttle is not supported: this tool does not move replicas"
-                    + " between the log directories of a broker");
-        }
         Map<TopicPartition, Reassignment> moving =
                 Futures.await(admin.partitions().reassignments());
         PrintStream out = console.out();
@@ -118,18 +118,24 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             generate(Futures.await(admin.cluster()), out);
             return 0;
         }
-        Map<TopicPartition, List<Integer>> targets = targets();
+        ReassignmentFile wanted = wanted();
+        Map<TopicPartition, List<Integer>> targets = wanted.targets();
+        var logDirs = new KafkaLogDirMoves(
+                new LogDirMoves(admin, console.err()), wanted.logDirs(), timeoutMs, Pause::real, out);
         ClusterDescription cluster = Futures.await(admin.cluster());
         if (action.execute) {
-            execute(admin, cluster, targets, moving, console);
+            execute(admin, cluster, targets, moving, logDirs, console);
             return 0;
         }
-        if (action.verify) {
-            verify(cluster, targets, moving, out);
-        } else {
+        boolean isOver = true;
+        if (action.cancel) {
             cancel(admin, targets, moving, out);
+            logDirs.cancel();
+        } else if (action.verify) {
+            verify(cluster, targets, moving, out);
+            isOver = !logDirs.verify() && targets.keySet().stream().noneMatch(moving::containsKey);
         }
-        if (!preserveThrottles && (action.cancel || targets.keySet().stream().noneMatch(moving::containsKey))) {
+        if (!preserveThrottles && isOver) {
             Set<Integer> brokers = live(cluster);
             targets.values().forEach(brokers::addAll);
             Set<String> topics =
@@ -147,6 +153,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                         "Clearing topic-level throttles on topic" + plural(topics) + " " + String.join(",", topics));
             }
             throttles.removeLeftovers();
+            logDirs.moves().removeThrottles(live(cluster));
         }
         return 0;
     }
@@ -170,7 +177,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         Json.print(document(proposed.keySet(), proposed), out);
     }
 
-    private Map<TopicPartition, List<Integer>> targets() {
+    private ReassignmentFile wanted() {
         if (file == null) {
             throw new Failure("Missing required argument \"--reassignment-json-file\"");
         }
@@ -186,6 +193,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
             ClusterDescription cluster,
             Map<TopicPartition, List<Integer>> targets,
             Map<TopicPartition, Reassignment> moving,
+            KafkaLogDirMoves logDirs,
             Console console) {
         if (!moving.isEmpty() && !additional) {
             console.out().println("Cannot execute because there is an existing partition assignment.");
@@ -212,7 +220,13 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         out.println("Current partition replica assignment\n");
         Json.print(document(targets.keySet(), currentReplicas), out);
         out.println("\nSave this to use as the --reassignment-json-file option during rollback");
-        if (throttle != null) {
+        boolean limitsBrokers = throttle != null && throttle >= 0;
+        boolean limitsLogDirs = logDirsThrottle != null && logDirsThrottle >= 0;
+        if (limitsBrokers || limitsLogDirs) {
+            out.println("Warning: You must run --verify periodically, until the reassignment completes, to ensure the"
+                    + " throttle is removed.");
+        }
+        if (throttle != null && limitsBrokers) {
             List<Move> moves = new ArrayList<>();
             targets.forEach((partition, brokers) -> {
                 List<Integer> from = new ArrayList<>(currentReplicas.getOrDefault(partition, List.of()));
@@ -220,10 +234,12 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                 from.removeAll(reassignment == null ? List.of() : reassignment.adding());
                 moves.add(new Move(partition, from, brokers, 0));
             });
-            out.println("Warning: You must run --verify periodically, until the reassignment completes, to ensure the"
-                    + " throttle is removed.");
             new Throttle(admin, console.err()).apply(moves, throttle);
             out.println("The inter-broker throttle limit was set to " + throttle + " B/s");
+        }
+        if (logDirsThrottle != null && limitsLogDirs) {
+            logDirs.moves().throttle(LogDirMoves.brokersOf(logDirs.targets().keySet()), logDirsThrottle);
+            out.println("The replica-alter-dir throttle limit was set to " + logDirsThrottle + " B/s");
         }
         Map<TopicPartition, ApiException> refused =
                 Futures.await(admin.partitions().reassign(targets));
@@ -234,6 +250,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         }
         out.println("Successfully started partition reassignment" + plural(targets.keySet()) + " for "
                 + joined(targets.keySet()));
+        logDirs.execute();
     }
 
     private static void refuse(
@@ -269,7 +286,6 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                         + joined(replicas) + " rather than " + joined(brokers) + ".");
             }
         });
-        out.println();
     }
 
     private static void cancel(

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
             "its leadership, before it restarts. Only shows the plan, unless --execute is given.",
             "The replicas go to the brokers that have least, in other racks if possible.",
             "After an interruption run it again: it goes on with what is left.",
-            "Until the broker stops, new topics may get replicas there; undrain takes it back."
+            "Until the broker stops, new topics may get replicas there; undrain takes it back.",
+            "With --log-dir it cordons one log directory and moves its replicas to the others."
         })
 public final class BrokerDrain extends BrokerPlanCommand {
 
@@ -61,6 +62,15 @@ public final class BrokerDrain extends BrokerPlanCommand {
                                     + ") have a replica on every other live broker already; add a broker,"
                                     + " or use --leaders-only if it is only to restart");
         }
+    }
+
+    @Override
+    boolean drainsLogDir() {
+        if (leadersOnly) {
+            throw new Failure(
+                    "--leaders-only does not go with --log-dir: a move between log directories changes no leader");
+        }
+        return true;
     }
 
     @Override

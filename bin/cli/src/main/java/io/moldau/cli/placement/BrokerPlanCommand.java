@@ -9,6 +9,7 @@ import io.moldau.cli.placement.Plan.Move;
 import io.moldau.report.Pause;
 import java.time.InstantSource;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,6 +22,12 @@ abstract class BrokerPlanCommand extends AdminCommand {
 
     @Option(names = "--execute", description = "Carry out the plan")
     private boolean execute;
+
+    @Option(
+            names = "--log-dir",
+            paramLabel = "<path>",
+            description = "Only this log directory: replicas move between it and the broker's other directories")
+    private @Nullable String logDir;
 
     @Mixin
     private MoveOptions options = new MoveOptions();
@@ -43,6 +50,9 @@ abstract class BrokerPlanCommand extends AdminCommand {
     /** Changes the layout, or fails if the cluster does not allow the change. */
     abstract void plan(Layout layout, int id);
 
+    /** Whether the command empties a log directory, as opposed to filling it; fails if its options do not go with one. */
+    abstract boolean drainsLogDir();
+
     /** The message for an empty plan. */
     abstract String nothingToDo(int id);
 
@@ -51,6 +61,17 @@ abstract class BrokerPlanCommand extends AdminCommand {
 
     @Override
     protected final void run(Admin admin, Console console) {
+        if (logDir == null) {
+            runOnBroker(admin, console);
+        } else if (execute) {
+            new LogDirDrain(admin, console, broker, logDir, drainsLogDir())
+                    .execute(format.format(), options, clock, pause);
+        } else {
+            new LogDirDrain(admin, console, broker, logDir, drainsLogDir()).preview(format.format());
+        }
+    }
+
+    private void runOnBroker(Admin admin, Console console) {
         Layout layout = Layout.of(admin);
         List<Move> moving =
                 layout.ongoingMoves((partition, each) -> isAffected(broker, each.adding(), each.removing()));

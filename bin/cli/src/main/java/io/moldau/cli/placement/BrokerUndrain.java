@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
             "brokers that have more than the average, by bytes and by number, then leadership.",
             "After drain --leaders-only it has its replicas still, and only leads again.",
             "Only shows the plan, unless --execute is given. The plan depends on nothing but the",
-            "cluster as it is: anyone may run it, and after an interruption run it again."
+            "cluster as it is: anyone may run it, and after an interruption run it again.",
+            "With --log-dir it lifts the cordon of one log directory, and gives it its share."
         })
 public final class BrokerUndrain extends BrokerPlanCommand {
 
@@ -35,6 +36,11 @@ public final class BrokerUndrain extends BrokerPlanCommand {
             throw new Failure("broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
         }
         BrokerMoves.giveShare(layout, broker);
+    }
+
+    @Override
+    boolean drainsLogDir() {
+        return false;
     }
 
     @Override

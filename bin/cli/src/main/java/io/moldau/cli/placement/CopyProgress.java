@@ -44,7 +44,7 @@ final class CopyProgress {
                 + Quantity.bytes(total) + " copied" + timeLeft(total - copied, copied - copiedAtStart, nowMs - startMs);
     }
 
-    private static String timeLeft(long left, long copied, long elapsedMs) {
+    static String timeLeft(long left, long copied, long elapsedMs) {
         return copied <= 0 || elapsedMs <= 0
                 ? ""
                 : ", " + Quantity.duration((long) ((double) left / copied * elapsedMs)) + " left";

@@ -16,7 +16,7 @@ final class MoveOptions {
             names = "--throttle",
             paramLabel = "<bytes>",
             converter = BytesConverter.class,
-            description = "Bytes per second that each broker may send and receive for the move: 50M, 1G. Removed"
+            description = "Bytes per second that each broker may copy for the move: 50M, 1G. Removed"
                     + " at the end; after an interruption the next command removes it")
     private @Nullable Long throttle;
 

@@ -9,6 +9,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.cli.common.PartitionChoice;
+import io.moldau.cli.placement.LogDirMoves.Replica;
 import io.moldau.cli.placement.Plan.Move;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
@@ -63,7 +64,8 @@ public final class PartitionReassign extends AdminCommand {
         @Option(
                 names = "--from-file",
                 paramLabel = "<file>",
-                description = "Read partitions and brokers from the JSON file of kafka-reassign-partitions.sh")
+                description =
+                        "Read partitions, brokers and log directories from the JSON file of kafka-reassign-partitions.sh")
         private @Nullable Path file;
 
         @Option(names = "--list", description = "List what is moving, and remove the throttle of a move that has ended")
@@ -110,7 +112,10 @@ public final class PartitionReassign extends AdminCommand {
             mover.removeLeftovers();
         } else {
             Layout layout = Layout.of(admin);
-            Map<TopicPartition, List<Integer>> targets = targets(admin);
+            ReassignmentFile wanted = wanted(admin);
+            Map<TopicPartition, List<Integer>> targets = wanted.targets();
+            Map<Replica, String> logDirs = wanted.logDirs();
+            LogDirMoves withinBrokers = new LogDirMoves(admin, console.err());
             targets.forEach((partition, brokers) -> place(layout, partition, brokers));
             Plan plan = layout.plan();
             List<Move> moving = layout.ongoingMoves((partition, each) -> targets.containsKey(partition));
@@ -120,13 +125,22 @@ public final class PartitionReassign extends AdminCommand {
                         .println((moving.size() == 1 ? "1 partition is" : moving.size() + " partitions are")
                                 + " moving already.");
             }
-            if (plan.isEmpty() && moving.isEmpty()) {
+            if (!logDirs.isEmpty()) {
+                console.err()
+                        .println("The file names the log directories of " + LogDirMoves.count(logDirs.size()) + ".");
+            }
+            if (plan.isEmpty() && moving.isEmpty() && logDirs.isEmpty()) {
                 console.err().println("Nothing to move: these brokers have the replicas already.");
             } else if (dryRun) {
                 console.err().println("This is a dry run: " + plan.summary() + ".");
             } else {
                 mover.removeLeftovers();
+                // First, so that a new replica is created in its directory and not copied twice.
+                withinBrokers.begin(logDirs, options);
                 mover.run(plan, moving, options);
+                if (!logDirs.isEmpty()) {
+                    withinBrokers.run(logDirs, options, clock, pause);
+                }
             }
         }
     }
@@ -153,7 +167,7 @@ public final class PartitionReassign extends AdminCommand {
         }
     }
 
-    private Map<TopicPartition, List<Integer>> targets(Admin admin) {
+    private ReassignmentFile wanted(Admin admin) {
         if (action.file != null) {
             if (!names.isEmpty()) {
                 throw new Failure("with --from-file the partitions come from the file; name none");
@@ -173,7 +187,7 @@ public final class PartitionReassign extends AdminCommand {
         if (targets.isEmpty()) {
             throw new Failure("name the partitions to move: <topic> or <topic:0,1>");
         }
-        return targets;
+        return new ReassignmentFile(targets, new TreeMap<>());
     }
 
     private Collection<TopicPartition> named(Admin admin) {

@@ -74,10 +74,15 @@ public record Plan(List<Move> moves) {
         Listing listing = new Listing("topic", "partition", "from", "to", "bytes");
         moves.forEach(move -> listing.row(
                 move.partition().topic(), move.partition().partition(), move.from(), move.to(), move.bytes()));
+        print(listing, bytes(), format, isExecuted, out);
+    }
+
+    /** Prints the moves of any plan, which copy so many bytes. */
+    static void print(Listing listing, long bytes, Format format, boolean isExecuted, PrintStream out) {
         if (format == Format.JSON) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("executed", isExecuted);
-            document.put("bytes", bytes());
+            document.put("bytes", bytes);
             document.put("partitions", listing.maps());
             Json.print(document, out);
         } else {

@@ -1,6 +1,7 @@
 package io.moldau.cli.placement;
 
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.placement.LogDirMoves.Replica;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Json;
 import java.io.IOException;
@@ -10,22 +11,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the file of {@code kafka-reassign-partitions.sh --reassignment-json-file}. */
-public final class ReassignmentFile {
+/**
+ * The file of {@code kafka-reassign-partitions.sh --reassignment-json-file}.
+ *
+ * @param targets the brokers of each partition, the preferred leader first
+ * @param logDirs the log directory of each replica for which the file does not say {@code any}
+ */
+public record ReassignmentFile(Map<TopicPartition, List<Integer>> targets, SortedMap<Replica, String> logDirs) {
 
     private static final String EXAMPLE =
             "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[1,2,3]}]}";
 
-    private ReassignmentFile() {}
-
     /**
-     * The brokers of each partition, the preferred leader first.
+     * Reads a file.
      *
      * @throws Failure if the file is missing or has another format
      */
-    public static Map<TopicPartition, List<Integer>> read(Path file) throws IOException {
+    public static ReassignmentFile read(Path file) throws IOException {
         Object document;
         try {
             document = Json.read(Files.readString(file));
@@ -35,6 +41,7 @@ public final class ReassignmentFile {
             throw new Failure(file + " is not JSON: " + e.getOriginalMessage(), e);
         }
         Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+        SortedMap<Replica, String> logDirs = new TreeMap<>();
         if (document instanceof Map<?, ?> map && map.get("partitions") instanceof List<?> partitions) {
             for (Object each : partitions) {
                 if (!(each instanceof Map<?, ?> entry
@@ -43,19 +50,35 @@ public final class ReassignmentFile {
                         && entry.get("replicas") instanceof List<?> replicas)) {
                     throw malformed(file);
                 }
-                if (entry.get("log_dirs") instanceof List<?> directories
-                        && directories.stream().anyMatch(directory -> !"any".equals(directory))) {
-                    throw new Failure(file + " chooses log directories, which is not supported: use \"any\"");
+                var id = new TopicPartition(topic, partition);
+                List<Integer> brokers = brokers(replicas, file);
+                if (targets.put(id, brokers) != null) {
+                    throw new Failure(file + " names " + id + " twice");
                 }
-                if (targets.put(new TopicPartition(topic, partition), brokers(replicas, file)) != null) {
-                    throw new Failure(file + " names " + topic + "-" + partition + " twice");
+                if (entry.containsKey("log_dirs")) {
+                    addLogDirs(id, brokers, entry.get("log_dirs"), logDirs, file);
                 }
             }
         }
         if (targets.isEmpty()) {
             throw malformed(file);
         }
-        return targets;
+        return new ReassignmentFile(targets, logDirs);
+    }
+
+    private static void addLogDirs(
+            TopicPartition id, List<Integer> brokers, @Nullable Object named, Map<Replica, String> logDirs, Path file) {
+        if (!(named instanceof List<?> directories
+                && directories.size() == brokers.size()
+                && directories.stream().allMatch(String.class::isInstance))) {
+            throw new Failure(
+                    file + ": log_dirs of " + id + " must have a path or \"any\" for each of the replicas " + brokers);
+        }
+        for (int i = 0; i < brokers.size(); i++) {
+            if (!"any".equals(directories.get(i))) {
+                logDirs.put(new Replica(brokers.get(i), id), (String) directories.get(i));
+            }
+        }
     }
 
     private static List<Integer> brokers(List<?> replicas, Path file) {

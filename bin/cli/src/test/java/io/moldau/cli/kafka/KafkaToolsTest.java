@@ -252,14 +252,6 @@ class KafkaToolsTest {
                 "there:9092",
                 "--date-format",
                 "{");
-        refuses(
-                KafkaReassignPartitions::new,
-                "does not move replicas between the log directories",
-                "--list",
-                "--timeout",
-                "1000",
-                "--replica-alter-log-dirs-throttle",
-                "1000");
     }
 
     @Test

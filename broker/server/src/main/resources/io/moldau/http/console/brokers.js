@@ -49,6 +49,7 @@ const view = ({ cluster, brokers, logDirs }) => [
       { name: 'Broker', value: row => row.broker },
       { name: 'Directory', value: row => row.path, view: row => [row.path, ' ', !row.online && h(Badge, { kind: 'bad' }, 'offline')] },
       { name: 'Replicas', value: row => row.replicas, view: row => count(row.replicas), number: true },
+      { name: 'Moving here', value: row => row.future_replicas, view: row => count(row.future_replicas), number: true },
       { name: 'Logs', value: row => row.log_bytes, view: row => bytes(row.log_bytes), number: true },
       { name: 'Disk used', value: used, view: dir => h(Disk, { dir }) }
     ]

@@ -2,6 +2,7 @@ package io.moldau.broker.inspect.snapshot;
 
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.relations.Source.Scope;
+import io.moldau.broker.log.FutureLog;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.store.LogStore;
@@ -100,7 +101,19 @@ public final class ReplicaRelations {
                 .text("log_dir", "Its log directory", ReplicaRow::logDir)
                 .bool("online", "Whether that directory works", ReplicaRow::isOnline)
                 .integer("size_bytes", "The size of its segments, without indexes", ReplicaRow::sizeInBytes)
-                .integer("segments", "How many segments it has", ReplicaRow::segments);
+                .integer("segments", "How many segments it has", ReplicaRow::segments)
+                .text(
+                        "future_log_dir",
+                        "The log directory to which it is moving, if any",
+                        row -> row.future() == null ? null : row.future().dir().name())
+                .integer(
+                        "future_size_bytes",
+                        "The size of its copy there",
+                        row -> row.future() == null ? null : row.future().sizeInBytes())
+                .integer(
+                        "future_lag",
+                        "About how many offsets that copy lacks",
+                        row -> row.future() == null ? null : row.future().offsetLag());
     }
 
     private static String role(ReplicaRow row) {
@@ -143,16 +156,22 @@ public final class ReplicaRelations {
                 .filter(replica -> replica.logDir().equals(dir.name()))
                 .mapToLong(ReplicaRow::sizeInBytes)
                 .summaryStatistics();
+        LongSummaryStatistics futures = replicas.stream()
+                .map(ReplicaRow::future)
+                .filter(future -> future != null && future.dir() == dir)
+                .mapToLong(FutureLog::sizeInBytes)
+                .summaryStatistics();
         boolean isOnline = dir.isOnline();
         return new LogDirUsage(
                 brokerId,
                 dir.name(),
                 isOnline,
                 sizes.getCount(),
-                sizes.getSum(),
+                sizes.getSum() + futures.getSum(),
                 isOnline ? dir.totalBytes() : -1,
                 isOnline ? dir.usableBytes() : -1,
-                growth.bytesPerSecond(dir.name()));
+                growth.bytesPerSecond(dir.name()),
+                futures.getCount());
     }
 
     private View<SegmentRow> segments() {

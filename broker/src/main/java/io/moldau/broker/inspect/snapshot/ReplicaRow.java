@@ -1,5 +1,6 @@
 package io.moldau.broker.inspect.snapshot;
 
+import io.moldau.broker.log.FutureLog;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Role;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param openSinceMs the earliest last write among the producers with an open transaction; {@link Long#MAX_VALUE}
  *     without open transactions
  * @param isDamaged whether the log is not compacted because of damage
+ * @param future the copy in the log directory to which it is moving, or null
  */
 public record ReplicaRow(
         TopicPartition partition,
@@ -40,7 +42,8 @@ public record ReplicaRow(
         long lag,
         int producers,
         long openSinceMs,
-        boolean isDamaged) {
+        boolean isDamaged,
+        @Nullable FutureLog future) {
 
     /** Stands for the leader where its id does not matter. */
     private static final int ANY_BROKER = 0;
@@ -64,7 +67,8 @@ public record ReplicaRow(
                 partition.lag(),
                 log.producers().size(),
                 log.producers().openSinceMs(),
-                log.compaction().isDamaged());
+                log.compaction().isDamaged(),
+                log.future());
     }
 
     public boolean isLeader() {
