@@ -33,6 +33,7 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -180,6 +181,28 @@ final class AdminRequests {
                     .toList()
                     .toString();
         });
+        for (TopicPartition partition : List.of(
+                P0,
+                new TopicPartition(P0.topic(), 99),
+                new TopicPartition("none", 0),
+                new TopicPartition("t".repeat(214), 0))) {
+            for (String suffix : List.of("", "/", "-other")) {
+                add("move " + partition + " to the only log directory" + suffix, admin -> {
+                    String directory = at(
+                                    admin.describeLogDirs(List.of(1))
+                                            .allDescriptions()
+                                            .get(),
+                                    1)
+                            .keySet()
+                            .iterator()
+                            .next();
+                    var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), 1);
+                    return String.valueOf(admin.alterReplicaLogDirs(Map.of(replica, directory + suffix))
+                            .all()
+                            .get());
+                });
+            }
+        }
     }
 
     private void configs() {

@@ -52,7 +52,9 @@ class JmxIT {
                     "a controller of Moldau calls its own broker without a request"),
             Map.entry(".*request=ListGroups,(version|error)", "a scrape of /metrics asks for the groups"),
             Map.entry(".*type=SocketServer,name=ControlPlane.*", "there is no separate listener for controllers"),
-            Map.entry(".*type=ReplicaAlterLogDirsManager,name=MinFetchRate.*", "a move copies files, and fetches nothing"),
+            Map.entry(
+                    ".*type=ReplicaAlterLogDirsManager,name=MinFetchRate.*",
+                    "a move copies files, and fetches nothing"),
             Map.entry(
                     ".*type=(AddPartitionsManager-channel|alter-partition|controller-channel|forwarding"
                             + "|txn-marker-channel)-metrics.*",

@@ -262,7 +262,7 @@ public final class LogDirMoves {
         elsewhere.forEach(replica -> err.println("moldau: " + replica + " is not in " + targets.get(replica)));
         if (!elsewhere.isEmpty()) {
             throw new Failure(elsewhere.size() + " of " + targets.size()
-                    + " moves have failed or were cancelled; moldau job list says why");
+                    + " moves have failed or were cancelled; moldau job list --all says why");
         }
     }
 
