@@ -166,7 +166,7 @@ class DerivedFilesTest {
     }
 
     @Test
-    void aStartWithAllFilesReadsNoSealedSegmentButTheBeginningOfTheFirst() throws IOException {
+    void aStartWithAllFilesReadsNoSealedSegment() throws IOException {
         Log log = write();
         List<String> sealed = fixture.onLoop(() -> log.describeSegments(segment -> segment.logPath()));
         fixture.close();
@@ -175,10 +175,11 @@ class DerivedFilesTest {
         open();
 
         assertThat(sealed).hasSizeGreaterThan(3);
-        for (String path : sealed.subList(1, sealed.size() - 1)) {
+        for (String path : sealed.subList(0, sealed.size() - 1)) {
             assertThat(disk.calls()).noneMatch(call -> call.startsWith("read") && call.endsWith(path));
         }
-        assertThat(disk.calls()).anyMatch(call -> call.startsWith("read") && call.endsWith(FIRST + ".log"));
+        assertThat(disk.calls())
+                .anyMatch(call -> call.startsWith("read") && call.endsWith(sealed.get(sealed.size() - 1)));
     }
 
     @Test
