@@ -130,7 +130,7 @@ class PreflightIT {
             assertThat(report.path("obstacles").toString())
                     .contains("Ranger", "Principals", "Naming", "Quotas", "Nearest", "Ldap", "/no/such.pem")
                     .contains("0.11.0", "/config/users/hidden", "/kafka-acl/Topic/broken", "belongs to broker 7");
-            assertThat(report.path("warnings").toString()).contains("CruiseControl");
+            assertThat(report.path("warnings").toString()).contains("CruiseControl", "runs with settings");
         });
         System.out.println(run(1, seeded));
 

@@ -197,7 +197,7 @@ record DiskChecks(Subject subject, Report report) {
                 try {
                     list(entry).stream().filter(path -> isClosed(path, other)).forEach(closed::add);
                 } catch (AccessDeniedException | NoSuchFileException e) {
-                    continue; // reported as closed itself, or deleted by the running broker
+                    // The directory is reported as closed itself, or the running broker has deleted it.
                 }
             }
         }
@@ -277,7 +277,8 @@ record DiskChecks(Subject subject, Report report) {
                     subject.isBackToKafka()
                             ? "they may have records that no replica has, and Kafka has no command for them"
                             : "Moldau raises an alarm for them, so moldau cluster health waits",
-                    "once Moldau runs on this directory, moldau log strays lists them: adopt or discard each");
+                    (subject.isBackToKafka() ? "" : "after the replacement, ")
+                            + "moldau log strays lists them: discard or adopt each");
         }
         List<String> damaged = names.stream()
                 .filter(name -> PartitionDirectory.parse(name) != null && isQuarantined(directory, name))

@@ -66,7 +66,7 @@ public final class Preflight extends ClusterCommand {
             LiveCluster cluster = LiveCluster.read(admin, clock, pause, report);
             if (!VersionChecks.findKRaft(file, cluster, report)) {
                 VersionChecks.describe(cluster, report);
-                examine(new Subject(isBackToKafka, file, broker, cluster, Ensemble.read(file, report)), report);
+                examine(new Subject(isBackToKafka, file, broker, cluster, Ensemble.read(file, report)), admin, report);
             }
         }
         if (format.format() == Format.JSON) {
@@ -77,12 +77,12 @@ public final class Preflight extends ClusterCommand {
         return report.isGo() ? 0 : 1;
     }
 
-    private void examine(Subject subject, Report report) {
+    private void examine(Subject subject, Admin admin, Report report) {
         if (subject.file().config() == null) {
             report.gap("ZooKeeper, the stored settings and the disks: correct the file first");
         }
         if (isBackToKafka) {
-            new WayBackChecks(subject, report).examine();
+            new WayBackChecks(subject, report).examine(admin);
         } else {
             new VersionChecks(subject, report).examine();
             new SettingChecks(subject, report).examine();

@@ -87,7 +87,7 @@ final class RestartChecks {
                 }
             }
         }
-        String more = "give them more in-sync replicas: moldau partition reassign";
+        String more = "add in-sync replicas: moldau partition reassign";
         if (!leaderless.isEmpty()) {
             report.add(
                     !isAccepted,

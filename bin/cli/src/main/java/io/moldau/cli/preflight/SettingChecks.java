@@ -57,7 +57,7 @@ record SettingChecks(Subject subject, Report report) {
 
     void examine() {
         BrokerFile file = subject.file();
-        file.problems().forEach(problem -> refused(problem.text(), "in " + file.path()));
+        file.problems().forEach(problem -> refused(problem.text(), "in the file"));
         BrokerConfig config = file.config();
         if (config != null && file.isWhole()) {
             warnings(config);
@@ -91,9 +91,8 @@ record SettingChecks(Subject subject, Report report) {
                     NO_START,
                     (problem.startsWith(AUTHORIZER)
                                     ? "store its rules as ACLs, and name Kafka's AclAuthorizer "
-                                    : "remove it or use what Kafka itself brings, ")
-                            + where
-                            + "; try that with Kafka first. A cluster that needs this plug-in stays with Kafka");
+                                    : "name a class of Kafka's own, or none, ")
+                            + where + ", and try that with Kafka; a cluster that needs the plug-in stays with Kafka");
         } else {
             report.obstacle("setting", text, NO_START, "correct or remove the setting " + where);
         }
@@ -104,6 +103,9 @@ record SettingChecks(Subject subject, Report report) {
         for (String warning : config.warnings()) {
             String name = Problem.of(warning).key();
             ConfigKey key = KeyTable.broker().find(name);
+            if (subject.file().problems().stream().anyMatch(problem -> warning.endsWith(problem.key()))) {
+                continue; // about the lack of a key that the file has
+            }
             if (key == null || key.isEffective()) {
                 report.warning(
                         "setting", warning, "Moldau starts, and logs this warning", "correct or remove the setting");

@@ -21,6 +21,8 @@ record SettingDifferences(Subject subject, Report report) {
     /** The checks of the disks and of the broker's id compare what these keys mean. */
     private static final Set<String> COMPARED_ELSEWHERE = Set.of("log.dir", "log.dirs", "broker.id", "node.id");
 
+    private static final String AUTHORIZER = "authorizer.class.name";
+
     void examine() {
         defaults();
         LiveCluster cluster = subject.cluster();
@@ -57,6 +59,15 @@ record SettingDifferences(Subject subject, Report report) {
 
     /** Finds the options {@code --override} of the running broker, and edits of its file that it has not read. */
     private void runningBroker(LiveCluster cluster) {
+        String authorizer = cluster.value(subject.broker(), AUTHORIZER);
+        if (!authorizer.isEmpty() && subject.file().value(AUTHORIZER).isEmpty()) {
+            report.obstacle(
+                    "authorizer",
+                    "broker " + subject.broker() + " runs with " + AUTHORIZER + "=" + authorizer
+                            + ", and the file has no authorizer",
+                    "every client could do everything on the new broker",
+                    "add the key to the file, or pass the broker's --override; if no authorizer is wanted, restart the broker without it first");
+        }
         List<String> differences = new ArrayList<>();
         for (String key :
                 cluster.settings().getOrDefault(subject.broker(), Map.of()).keySet()) {
@@ -71,7 +82,7 @@ record SettingDifferences(Subject subject, Report report) {
                     "running_settings",
                     "broker " + subject.broker() + " runs with settings that "
                             + subject.file().path() + " does not have: " + String.join(", ", differences),
-                    "the file has changed since the broker's start, or that had --override; " + subject.successor()
+                    "the file has changed since the broker's start, or the start had --override; " + subject.successor()
                             + " gets only what you give it",
                     "unless the change is meant, add them to the file, or pass the same --override here and at the start");
         }

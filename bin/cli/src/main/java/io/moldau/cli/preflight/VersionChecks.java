@@ -3,6 +3,7 @@ package io.moldau.cli.preflight;
 import io.moldau.config.ConfigException;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.InterBrokerProtocol;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.transport.client.OldestReleases;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Whether Moldau can share the cluster with the Kafka brokers that run in it. */
@@ -22,6 +24,15 @@ record VersionChecks(Subject subject, Report report) {
     private static final String PROTOCOL = InterBrokerProtocol.KEY;
     private static final String ROLES = "process.roles";
     private static final String MIGRATES = "zookeeper.metadata.migration.enable";
+
+    /** The keys of Kafka 2 that clients notice, each with what has taken its place. */
+    private static final Map<String, String> REMOVED = Map.of(
+            "port", "listeners",
+            "host.name", "listeners",
+            "advertised.port", "advertised.listeners",
+            "advertised.host.name", "advertised.listeners",
+            "quota.producer.default", "a stored default of producer_byte_rate",
+            "quota.consumer.default", "a stored default of consumer_byte_rate");
 
     /** Reports a cluster that uses KRaft. Nothing else matters then, and most other checks would mislead. */
     static boolean findKRaft(BrokerFile file, @Nullable LiveCluster cluster, Report report) {
@@ -73,6 +84,8 @@ record VersionChecks(Subject subject, Report report) {
         LiveCluster cluster = subject.cluster();
         if (cluster != null) {
             neighbours(cluster);
+            recordFormats(cluster);
+            removedKeys(cluster);
         }
         protocols(subject, report);
         migration();
@@ -89,6 +102,50 @@ record VersionChecks(Subject subject, Report report) {
                     "Moldau does not start beside such a broker",
                     Report.clause(OldestReleases.KAFKA_REMEDY));
         }
+    }
+
+    /**
+     * Without the key, Moldau takes the protocol from ZooKeeper, where Kafka 3.0 to 3.2 look like 2.8; but they ignore
+     * the record format of a topic, which 2.8 obeys (KIP-724).
+     */
+    private void recordFormats(LiveCluster cluster) {
+        String running = cluster.value(subject.broker(), PROTOCOL);
+        boolean isMistaken = subject.file().value(PROTOCOL).isEmpty()
+                && protocol(running)
+                        .filter(own -> own.isAtLeast(3, 0) && !own.isAtLeast(3, 3))
+                        .isPresent();
+        boolean hasOldFormat = Stream.concat(
+                        Stream.of(subject.file().value("log.message.format.version")),
+                        subject.storedTopics().stream()
+                                .map(topic -> subject.stored(ConfigEntity.topic(topic))
+                                        .getOrDefault("message.format.version", "")))
+                .anyMatch(format ->
+                        protocol(format).filter(old -> !old.isAtLeast(0, 11)).isPresent());
+        if (isMistaken && hasOldFormat) {
+            report.obstacle(
+                    "record_format",
+                    "a message.format.version is below 0.11, and " + PROTOCOL + " is not set",
+                    "this Kafka ignores the format; Moldau would write it, and refuse headers and idempotent producers",
+                    "set " + PROTOCOL + "=" + running + " in the file");
+        }
+    }
+
+    /** Only Kafka 2 has a value for {@code port}; later releases ignore these keys, as Moldau does. */
+    private void removedKeys(LiveCluster cluster) {
+        BrokerFile file = subject.file();
+        if (cluster.value(subject.broker(), "port").isEmpty()) {
+            return;
+        }
+        new TreeMap<>(REMOVED).forEach((key, successor) -> {
+            String value = file.value(key);
+            if (!value.isEmpty() && file.value(successor).isEmpty() && !(key.equals("port") && value.equals("9092"))) {
+                report.obstacle(
+                        "removed_key",
+                        key + " has an effect only before Kafka 3.0",
+                        "Moldau ignores the key, so clients would find another address, or lose their quotas",
+                        "replace it with " + successor);
+            }
+        });
     }
 
     /** Reports the file and the Kafka brokers whose protocol is too old to share a cluster with Moldau. */

@@ -1,5 +1,10 @@
 package io.moldau.cli.preflight;
 
+import io.moldau.admin.Admin;
+import io.moldau.admin.FeatureDescription;
+import io.moldau.admin.Futures;
+import io.moldau.admin.QueryAdmin.Answer;
+import io.moldau.admin.UnreachableException;
 import io.moldau.cli.preflight.BrokerFile.Problem;
 import io.moldau.cli.process.BrokerStart;
 import io.moldau.config.BrokerConfig;
@@ -10,6 +15,7 @@ import io.moldau.config.KeyTable;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.report.Untrusted;
 import io.moldau.report.health.Check;
 import java.io.IOException;
@@ -30,9 +36,10 @@ record WayBackChecks(Subject subject, Report report) {
             "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
     private static final String KAFKAS_DIRECTORY = "/tmp/kafka-logs";
     private static final String TIERING = "remote.storage.enable";
+    private static final int MAX_ANSWER_BYTES = 16 << 20;
     private static final long MIN_DEDUPE_BYTES = 1 << 20;
 
-    void examine() {
+    void examine(Admin admin) {
         encoding();
         written();
         protocol();
@@ -49,8 +56,8 @@ record WayBackChecks(Subject subject, Report report) {
             report.gap("the settings that Kafka reads otherwise: correct the file first");
         }
         LiveCluster cluster = subject.cluster();
-        if (cluster != null) {
-            features(cluster);
+        if (cluster != null && cluster.brokers().stream().anyMatch(cluster::isMoldau)) {
+            features(admin, cluster);
         }
         topics();
     }
@@ -100,7 +107,7 @@ record WayBackChecks(Subject subject, Report report) {
                     "Kafka ignores " + String.join(", ", own),
                     own.contains("moldau.http.port")
                             ? "the health checks, /metrics and the console on the HTTP port end"
-                            : "what they configure ends",
+                            : "what these keys configure ends",
                     "move what depends on them elsewhere, and remove them when Kafka runs");
         }
         if (file.value("log.dirs").isEmpty()
@@ -192,17 +199,49 @@ record WayBackChecks(Subject subject, Report report) {
         }
     }
 
-    private void features(LiveCluster cluster) {
-        List<Integer> raised = cluster.brokers().stream()
-                .filter(id -> !List.of("", "0").contains(cluster.value(id, "moldau.transaction.version")))
-                .toList();
-        if (!raised.isEmpty()) {
-            report.obstacle(
-                    "feature_level",
-                    "transaction.version is above 0",
-                    "Kafka 3.9 does not know it",
-                    "moldau feature lower transaction.version");
+    private void features(Admin admin, LiveCluster cluster) {
+        for (FeatureDescription feature :
+                report.await("the feature levels", admin.features().describe()).orElse(List.of())) {
+            if (feature.stored() > 0 || feature.inForce() > 0) {
+                report.obstacle(
+                        "feature_level",
+                        feature.name() + " is at level " + Math.max(feature.stored(), feature.inForce()),
+                        "Kafka 3.9 does not know it, and clients that use it fail there",
+                        "moldau feature lower " + Untrusted.word(feature.name()) + "; then run preflight again");
+            }
         }
+        if (cluster.facts().cluster().topics().stream()
+                .anyMatch(topic -> topic.name().equals("__transaction_state"))) {
+            producers(admin);
+        }
+    }
+
+    /** No obstacle: the id of a producer that has ended stays in the list for days, and does no harm. */
+    private void producers(Admin admin) {
+        String problem;
+        try {
+            Answer answer = Futures.await(admin.queries()
+                            .query(
+                                    "select transactional_id from transactions where transaction_version = 2",
+                                    MAX_ANSWER_BYTES))
+                    .all();
+            if (answer.rows().isEmpty() && answer.filteredRelations().isEmpty()) {
+                return;
+            }
+            problem = answer.rows().isEmpty()
+                    ? "this user may not see all producers that use transaction version 2"
+                    : "producers may still use transaction version 2: "
+                            + Check.some(answer.rows().stream()
+                                    .map(row -> String.valueOf(row.get(0)))
+                                    .toList());
+        } catch (ApiException | UnreachableException e) {
+            problem = "cannot list the producers that use transaction version 2: " + e.getMessage();
+        }
+        report.warning(
+                "transaction_version",
+                problem,
+                "on Kafka such a producer fails its next transaction",
+                "if transaction.version has been 2: once it is lowered, let each end three more transactions, or restart it");
     }
 
     /** The health of the cluster names unconfirmed topics. */

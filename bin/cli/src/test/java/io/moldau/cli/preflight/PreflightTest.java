@@ -10,9 +10,12 @@ import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.LogDirDescription.ReplicaLog;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.Probe;
+import io.moldau.admin.QueryAdmin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
+import io.moldau.broker.relations.Row;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.FakeMetadataStore;
@@ -162,8 +165,11 @@ class PreflightTest {
     void oneRunNamesTheObstaclesOfEveryStageOfAStart() throws IOException {
         add("create.topic.policy.class.name=x.Create", "authorizer.class.name=x.Ranger");
         add("listeners=PLAINTEXT://:1,SSL://:2", "ssl.keystore.location=/no/such.jks", "ssl.keystore.password=x");
+        add("super.users=User:admin");
 
-        assertThat(checks(report(), "obstacles")).containsExactly("plug_in", "plug_in", "listener");
+        JsonNode report = report();
+        assertThat(checks(report, "obstacles")).containsExactly("plug_in", "plug_in", "listener");
+        assertThat(report.path("warnings").toString()).doesNotContain("super.users");
     }
 
     @Test
@@ -555,9 +561,57 @@ class PreflightTest {
     @Test
     void aFeatureLevelIsInTheWayBack() {
         runMoldau();
-        admin.configs.of(ConfigResource.broker(2)).put("moldau.transaction.version", "2");
+        admin.features.stored = 2;
 
         assertOnlyObstacle("feature_level", "transaction.version", BACK);
+    }
+
+    @Test
+    void producersThatStillUseTransactionVersion2AreNamed() throws Exception {
+        runMoldau();
+        topic("__transaction_state", List.of(1, 2, 3), List.of(1, 2, 3));
+        for (List<Row> rows : List.of(List.<Row>of(), List.of(Row.of("till")))) {
+            admin.queries.answers.add(
+                    PartialResult.complete(new QueryAdmin.Answer(List.of("transactional_id"), rows, false, List.of())));
+        }
+
+        assertThat(checks(report(BACK), "warnings")).doesNotContain("transaction_version");
+        assertThat(report(BACK).path("warnings").toString()).contains("transaction version 2: till");
+        assertThat(report(BACK).path("warnings").toString()).contains("cannot list the producers");
+    }
+
+    @Test
+    void anOldRecordFormatThatThisKafkaIgnores() throws Exception {
+        admin.configs.of(ConfigResource.broker(1)).put("inter.broker.protocol.version", "3.1-IV0");
+        assertThat(checks(report(), "obstacles")).isEmpty();
+
+        settings("topics/orders", "message.format.version", "0.10.2");
+        assertOnlyObstacle("record_format", "0.11");
+
+        add("inter.broker.protocol.version=3.1");
+        assertThat(checks(report(), "obstacles")).isEmpty();
+    }
+
+    @Test
+    void anAddressInKeysThatOnlyKafka2Reads() throws IOException {
+        add("port=9092", "advertised.host.name=one");
+        assertThat(checks(report(), "obstacles")).isEmpty();
+
+        admin.configs.of(ConfigResource.broker(1)).put("port", "9092");
+        assertOnlyObstacle("removed_key", "advertised.host.name");
+
+        add("advertised.listeners=PLAINTEXT://one:9092");
+        assertThat(checks(report(), "obstacles")).isEmpty();
+    }
+
+    @Test
+    void anAuthorizerThatOnlyTheRunningBrokerHas() {
+        String authorizer = "kafka.security.authorizer.AclAuthorizer";
+        admin.configs.of(ConfigResource.broker(1)).put("authorizer.class.name", authorizer);
+
+        assertOnlyObstacle("authorizer", authorizer);
+        assertThat(checks(report("--override", "authorizer.class.name=" + authorizer), "obstacles"))
+                .isEmpty();
     }
 
     private void assertOnlyObstacle(String check, String named, String... options) {
