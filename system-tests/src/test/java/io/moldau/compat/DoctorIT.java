@@ -104,6 +104,7 @@ class DoctorIT {
                 .with("default.replication.factor", "3")
                 .with("offsets.topic.replication.factor", "3")
                 .with("transaction.state.log.replication.factor", "3")
+                .with("log.message.timestamp.after.max.ms", "3600000")
                 .with("min.insync.replicas", "2");
     }
 
