@@ -60,7 +60,7 @@ class FalseAlarmsTest {
     }
 
     /**
-     * The true violations that faults leave: a second copy of a log, one that its broker has set aside, or one whose
+     * The true violations that faults leave: a second copy of a log, the copy of a move whose disk has failed, one that its broker has set aside, or one whose
      * topic was reassigned and deleted while its broker was down.
      */
     private static Set<String> strayDirectories(World world) {
@@ -73,6 +73,7 @@ class FalseAlarmsTest {
                 for (String path : disk.paths()) {
                     String name = path.split("/", -1)[0];
                     if (name.endsWith("-stray")
+                            || (name.endsWith("-future") && broker.hasFailedDisk())
                             || (name.matches(".+-\\d+") && !partitions.contains(name))
                             || broker.disks().stream()
                                             .filter(each -> each.isDirectory(name))

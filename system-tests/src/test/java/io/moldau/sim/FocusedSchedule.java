@@ -55,6 +55,17 @@ final class FocusedSchedule {
         return new Schedule(entries);
     }
 
+    /** Each broker moves its logs to one of two directories, and is killed when it has switched the first. */
+    static Schedule killedMoves(RandomGenerator chance, int brokers) {
+        List<Entry> entries = new ArrayList<>();
+        for (int broker = 1; broker <= brokers; broker++) {
+            long atMs = broker * 2_000L;
+            var move = new LogDirMove(broker, chance.nextInt(2), Long.MAX_VALUE, new Fault.Kill(broker));
+            entries.add(new Entry(atMs, atMs + 500, move));
+        }
+        return new Schedule(entries);
+    }
+
     private static int other(int broker, RandomGenerator chance, int brokers) {
         return 1 + (broker + chance.nextInt(brokers - 1)) % brokers;
     }

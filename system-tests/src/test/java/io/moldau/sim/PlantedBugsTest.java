@@ -27,6 +27,7 @@ import io.moldau.sim.plant.Plant;
 import io.moldau.sim.plant.ReadsUncommitted;
 import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
+import io.moldau.sim.plant.SpoilsMoves;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
 import io.moldau.sim.plant.TrustsOlderBatches;
 import java.util.List;
@@ -177,6 +178,26 @@ class PlantedBugsTest {
     void forgettingADirectory() {
         assertFoundInDisaster(
                 ForgetsDirectories::new, Halt.SHUTDOWN, () -> withFiles(Kind.FORGOTTEN, Target.LOG_DIRECTORY));
+    }
+
+    @Test
+    void movingALogWithoutItsSnapshots() {
+        assertFoundInMoves(SpoilsMoves::withoutSnapshots);
+    }
+
+    @Test
+    @Tag("chaos") // waits a minute of virtual time for the end of the move
+    void keepingTheOldLogOfAMove() {
+        assertFoundInMoves(SpoilsMoves::keepingTheOldLog);
+    }
+
+    private static void assertFoundInMoves(Supplier<Plant> plants) {
+        assertFound(
+                10,
+                plants,
+                seed -> new Simulation(
+                                seed, FocusedSchedule.killedMoves(new SplittableRandom(seed), Simulation.BROKERS))
+                        .with("log.dirs", "/data1,/data2"));
     }
 
     private static Disaster withFiles(Kind kind, Target target) {

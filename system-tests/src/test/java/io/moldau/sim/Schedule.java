@@ -36,10 +36,19 @@ record Schedule(List<Entry> entries) {
 
     /**
      * Draws faults of these hosts, of which the first {@code brokers} have a broker, and an operator's changes of
-     * topics.
+     * topics and moves between log directories.
      */
     static Schedule draw(RandomGenerator chance, int brokers, List<String> hosts, Variant variant) {
-        return drawFaults(chance, brokers, hosts, MAX_FAULTS).with(TopicChange.draw(chance, variant));
+        return drawFaults(chance, brokers, hosts, MAX_FAULTS)
+                .with(TopicChange.draw(chance, variant))
+                .with(variant.hasTwoLogDirs() && chance.nextBoolean() ? LogDirMove.draw(chance, brokers) : List.of());
+    }
+
+    /** This schedule without the moves between log directories. */
+    Schedule withoutMoves() {
+        return new Schedule(entries.stream()
+                .filter(entry -> !(entry.fault() instanceof LogDirMove))
+                .toList());
     }
 
     /** Draws from one to {@code maxFaults} faults of these hosts. */

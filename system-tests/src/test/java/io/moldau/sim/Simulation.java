@@ -97,6 +97,8 @@ final class Simulation implements Run {
         Simulation simulation = new Simulation(seed);
         simulation.schedule = simulation
                 .schedule
+                // The invariants excuse a mistake by the logs that its disk has at that moment.
+                .withoutMoves()
                 .with(Mistake.draw(new SplittableRandom(seed).split()))
                 .first(maxFaults);
         simulation.test = MistakeSimulationTest.class;
@@ -308,6 +310,9 @@ final class Simulation implements Run {
                 new Checker(world.history(), last.pass()).withPausedBrokers().check();
         if (!anomalies.isEmpty()) {
             throw Rule.HISTORY.broken(TOPIC, anomalies.size() + " anomalies, such as " + anomalies.get(0));
+        }
+        if (world.switches().isWatching()) {
+            LogDirMove.awaitEnd(world);
         }
         world.reviewEnd();
     }

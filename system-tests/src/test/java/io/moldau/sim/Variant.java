@@ -121,6 +121,10 @@ record Variant(
         return changing.equals(ONE_REPLICA) ? 1 : -1;
     }
 
+    boolean hasTwoLogDirs() {
+        return brokers.containsKey("log.dirs");
+    }
+
     /** Whether {@code __consumer_offsets} is compacted during the run. */
     boolean isCleaned() {
         return brokers.containsKey("log.cleaner.enable");

@@ -80,6 +80,7 @@ public final class World {
     private final AcknowledgedRecords records = new AcknowledgedRecords(this::disks);
     private final StoreMistakes storeMistakes = new StoreMistakes(this);
     private final DiskMistakes diskMistakes = new DiskMistakes(this);
+    private final LogSwitches switches = new LogSwitches(this);
     private @Nullable SimOperator operator;
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
@@ -123,6 +124,10 @@ public final class World {
 
     StoreView store() {
         return store;
+    }
+
+    LogSwitches switches() {
+        return switches;
     }
 
     LostWrites lostWrites() {

@@ -24,6 +24,8 @@ public enum Rule {
     CONVERTED_UNCHANGED("a client of an old record format got other records than were written"),
     ACKNOWLEDGED_ON_DISK("an acknowledged record that no user has ordered deleted is on no disk"),
     SURVIVORS_SERVED("an acknowledged record is on a replica's disk, but the leader does not have it"),
+    MOVED_LOG_IS_WHOLE("a log differs from what it was in the log directory that it has left"),
+    MOVE_ENDS("a move between log directories has not ended, or has left something behind"),
     HISTORY("the writes and reads of the clients contradict each other"),
 
     // The quorum: the first four are those of Figure 3 of the Raft paper.
