@@ -1,5 +1,10 @@
 package io.moldau.broker;
 
+import java.util.HashMap;
+import java.util.Map;
+import io.moldau.controller.store.FeatureNode;
+import io.moldau.config.InterBrokerProtocol;
+import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.active.BrokerReader;
 import io.moldau.controller.cluster.BrokerRegistration;
@@ -24,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the registered Kafka brokers for their APIs, before this broker opens its logs and registers. On the controller
+ * Finds out which releases of Kafka the cluster has, before this broker opens its logs and registers. On the controller
  * loop; used once.
  */
 final class Neighbours {
@@ -40,6 +45,39 @@ final class Neighbours {
 
     private Neighbours(BrokerContext broker) {
         this.broker = broker;
+    }
+
+    /**
+     * The settings of a broker's file, with the {@code inter.broker.protocol.version} of an old cluster if the file has
+     * none: there it means the release of the Kafka broker that the file was written for. Kafka 2.8 serves a topic as if
+     * each record had the topic's {@code message.format.version}, so no leader may ignore that setting.
+     */
+    static CompletableFuture<BrokerConfig> completed(BrokerConfig file, BrokerPorts ports) {
+        CompletableFuture<BrokerConfig> done = new CompletableFuture<>();
+        if (file.zooKeeper().embedded() || file.settings().isSet(InterBrokerProtocol.KEY)) {
+            done.complete(file);
+        } else {
+            complete(file, ports, done);
+        }
+        return done;
+    }
+
+    private static void complete(BrokerConfig file, BrokerPorts ports, CompletableFuture<BrokerConfig> done) {
+        ports.store().read(FeatureNode.PATH, read -> {
+            if (!read.isDone()) {
+                ports.controllerLoop().schedule(RETRY_MS, () -> complete(file, ports, done));
+            } else if (read.value().filter(FeatureNode::isOfOldController).isPresent()) {
+                LOG.info(
+                        "takes {}={}: the key is not set, and the cluster's last Kafka controller ran with a value below 3.3",
+                        InterBrokerProtocol.KEY,
+                        OldestReleases.KAFKA);
+                Map<String, String> properties = new HashMap<>(file.settings().explicit());
+                properties.put(InterBrokerProtocol.KEY, OldestReleases.KAFKA);
+                done.complete(BrokerConfig.of(properties));
+            } else {
+                done.complete(file);
+            }
+        });
     }
 
     /** Completes with a {@link StartupException} if a broker answers that is too old. */

@@ -153,7 +153,8 @@ final class Startup {
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
-                .thenCompose(known -> Configs.of(brokerId, config, stored).reencodePasswords(brokerId, ports))
+                .thenCompose(known -> Neighbours.completed(config, ports))
+                .thenCompose(file -> Configs.of(brokerId, file, stored).reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenCompose(security -> {
                             BrokerContext context = BrokerContext.of(

@@ -36,6 +36,15 @@ public final class FeatureNode {
         });
     }
 
+    /** Whether the last Kafka controller ran with an inter-broker protocol below 3.3; false if the node is malformed. */
+    public static boolean isOfOldController(StoredNode node) {
+        try {
+            return Json.parse(PATH, node.data()).path("version").asInt() == 1;
+        } catch (MalformedNodeException e) {
+            return false;
+        }
+    }
+
     private static byte[] noFeatures() {
         ObjectNode root = Json.versioned(2);
         root.putObject("features");

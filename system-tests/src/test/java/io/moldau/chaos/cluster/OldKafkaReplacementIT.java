@@ -93,8 +93,8 @@ class OldKafkaReplacementIT {
             for (int broker : BROKERS) {
                 cluster.broker(broker).stop();
                 start(kind, broker);
-                if (kind == BrokerKind.MOLDAU && broker == 2) {
-                    electMoldau();
+                if (broker == 2) {
+                    elect(kind);
                 }
                 verify();
                 System.out.printf(
@@ -126,14 +126,14 @@ class OldKafkaReplacementIT {
         return new ZooKeeperView(cluster.zooKeeper()).controller();
     }
 
-    private void electMoldau() throws Exception {
-        ClusterView.await("a Moldau controller", () -> {
-            boolean isMoldau = cluster.broker(controller()).kind() == BrokerKind.MOLDAU;
-            if (!isMoldau) {
-                new ZooKeeperView(cluster.zooKeeper()).deleteControllerNode();
-            }
-            return isMoldau;
-        });
+    /** Broker 3, the last of the other kind, cannot take part in the election. */
+    private void elect(BrokerKind kind) throws Exception {
+        if (cluster.broker(controller()).kind() != kind) {
+            cluster.broker(3).pause();
+            new ZooKeeperView(cluster.zooKeeper()).deleteControllerNode();
+            ClusterView.await("a controller of " + kind, () -> controller() != 3);
+            cluster.broker(3).resume();
+        }
     }
 
     private void createTopics() throws Exception {
