@@ -15,6 +15,7 @@ final class FollowerProgress {
     private long endOffset = UNKNOWN;
     private long logStartOffset = UNKNOWN;
     private long brokerEpoch = UNKNOWN;
+    private long highestBrokerEpoch = UNKNOWN;
     private long lastFetchMs;
     private long leaderEndAtLastFetch = Long.MAX_VALUE;
 
@@ -50,7 +51,7 @@ final class FollowerProgress {
      * restart.
      */
     boolean isOutdated(Replica replica) {
-        return replica.brokerEpoch() != UNKNOWN && replica.brokerEpoch() < brokerEpoch;
+        return replica.brokerEpoch() != UNKNOWN && replica.brokerEpoch() < highestBrokerEpoch;
     }
 
     /**
@@ -67,7 +68,9 @@ final class FollowerProgress {
         }
         endOffset = offset;
         logStartOffset = logStart;
-        brokerEpoch = Math.max(brokerEpoch, replica.brokerEpoch());
+        // A broker that states no epoch, as Kafka before 3.5, may have replaced one that did.
+        brokerEpoch = replica.brokerEpoch();
+        highestBrokerEpoch = Math.max(highestBrokerEpoch, brokerEpoch);
         leaderEndAtLastFetch = leaderEnd;
         lastFetchMs = nowMs;
     }

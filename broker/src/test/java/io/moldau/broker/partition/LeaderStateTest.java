@@ -7,6 +7,7 @@ import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Role.Leader;
@@ -392,6 +393,19 @@ class LeaderStateTest {
         assertThat(as(new Reader.Replica(TWO, 51), 1).error()).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
         lead(1, BROKER, TWO);
         assertThat(as(new Reader.Replica(TWO, 51), 0).error()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+
+    /** The controller would refuse the replica for ever with the epoch of its predecessor. */
+    @Test
+    void aKafkaBrokerThatReplacesAFollowerIsProposedWithoutABrokerEpoch() {
+        lead(0, BROKER);
+        append(1);
+        as(new Reader.Replica(TWO, 50), 0);
+        fetch(TWO, 1);
+        assertThat(fixture.controller.takeAll())
+                .extracting(asked -> asked.proposal().brokerEpochs())
+                .containsExactly(Map.of());
+        assertThat(as(new Reader.Replica(TWO, 49), 0).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
     private ReadResult as(Reader reader, int currentEpoch) {
