@@ -1,13 +1,11 @@
 package io.moldau.broker;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.moldau.controller.store.FeatureNode;
-import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.config.InterBrokerProtocol;
 import io.moldau.controller.active.BrokerReader;
 import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.store.FeatureNode;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.message.ApiVersionsRequest;
@@ -20,7 +18,9 @@ import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcChannel;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -7,7 +7,6 @@ import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Map;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Role.Leader;
@@ -15,6 +14,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A leader and what it concludes from its followers' fetches; the followers and the controller are the test's. */

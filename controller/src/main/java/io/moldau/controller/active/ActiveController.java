@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -121,6 +122,11 @@ final class ActiveController implements Publisher.Listener {
         return ready;
     }
 
+    /** The topics in use that the image lacks until they have an id; a live view. */
+    Set<String> topicsWithoutId() {
+        return topicWatcher.leftOut();
+    }
+
     Reassignments reassignments() {
         return reassignments;
     }
@@ -190,6 +196,7 @@ final class ActiveController implements Publisher.Listener {
             List<String> deleting,
             Map<ConfigEntity, Map<String, String>> configs,
             List<StoredTopic> topics) {
+        topicWatcher.expect(topics);
         ControllerElected change = new ControllerElected(context.brokerId(), elected.epoch());
         decisions.submit(
                 ControllerEvent.CONTROLLER_CHANGE,

@@ -211,11 +211,15 @@ public final class Controller {
             long brokerEpoch,
             List<IsrChangeRequest> requests,
             Consumer<Optional<Result<List<IsrChangeResult>>>> callback) {
-        submit(
-                ControllerEvent.ISR_CHANGE,
-                "ISR of " + requests.size() + " partitions",
-                image -> IsrChange.decide(image, brokerId, brokerEpoch, requests),
-                callback);
+        whenActive(
+                callback,
+                now -> now.decisions()
+                        .request(
+                                ControllerEvent.ISR_CHANGE,
+                                "ISR of " + requests.size() + " partitions",
+                                image ->
+                                        IsrChange.decide(image, brokerId, brokerEpoch, requests, now.topicsWithoutId()),
+                                callback));
     }
 
     /**

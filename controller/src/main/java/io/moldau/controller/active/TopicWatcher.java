@@ -2,6 +2,7 @@ package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.TopicImage;
+import io.moldau.controller.policy.IsrChange;
 import io.moldau.controller.policy.LostTopicId;
 import io.moldau.controller.policy.StoredTopic;
 import io.moldau.controller.policy.TopicAdoption;
@@ -82,6 +83,9 @@ final class TopicWatcher {
 
     private final Map<String, Defect> defects = new TreeMap<>();
 
+    /** The topics in use that had no id when the epoch began, and that the image still lacks. */
+    private final Set<String> leftOut = new HashSet<>();
+
     /**
      * @param onAdopted runs when topics were added whose partitions may have no leader
      * @param reload ends the epoch, so that the next one reads everything
@@ -101,6 +105,18 @@ final class TopicWatcher {
         this.reload = reload;
     }
 
+    /** Notes the topics that the first decisions of the epoch leave out. */
+    void expect(List<StoredTopic> stored) {
+        stored.stream()
+                .filter(StoredTopic::mayHaveLostId)
+                .map(StoredTopic::name)
+                .forEach(leftOut::add);
+    }
+
+    Set<String> leftOut() {
+        return leftOut;
+    }
+
     /** Handles the topics in the store, and each change that follows. */
     void watch() {
         reads.store().children(StorePaths.TOPICS, reads.lifetime().bind(this::watch), reads.then(this::watchNodes));
@@ -117,6 +133,7 @@ final class TopicWatcher {
 
     /** Clears the alarms of the topics that were deleted. */
     void advance(ClusterImage image) {
+        leftOut.removeIf(name -> image.topic(name) != null);
         if (defects.entrySet()
                 .removeIf(defect -> defect.getValue() == Defect.DELETED && image.topic(defect.getKey()) == null)) {
             report();
@@ -153,6 +170,9 @@ final class TopicWatcher {
         TopicImage before = decisions.image().topic(name);
         reads.store().read(StorePaths.topic(name), reads.then(node -> {
             ClusterImage image = decisions.image();
+            if (node.isEmpty()) {
+                leftOut.remove(name);
+            }
             if (node.isPresent()) {
                 watchNodes(List.of(name));
             } else if (before != null
@@ -245,10 +265,24 @@ final class TopicWatcher {
                             .filter(name -> decisions.image().topic(name) != null)
                             .forEach(defects::remove);
                     report();
+                    if (!ids.isEmpty()) {
+                        readIsrsAgain(ids.keySet());
+                    }
                     if (hadLeaders) {
                         onAdopted.run();
                     }
                 }));
+    }
+
+    /** A leader may have written its ISR, and reported that, while its topic was left out. */
+    private void readIsrsAgain(Set<String> names) {
+        TopicReader.read(
+                reads.store(),
+                names,
+                reads.then(found -> decisions.submit(
+                        ControllerEvent.ISR_CHANGE,
+                        "ISRs of topics that had no id",
+                        image -> IsrChange.adopt(image, found, List.of()))));
     }
 
     private void report() {

@@ -40,6 +40,15 @@ public final class IsrChange {
      */
     public static Decision<Result<List<IsrChangeResult>>> decide(
             ClusterImage image, int brokerId, long brokerEpoch, List<IsrChangeRequest> requests) {
+        return decide(image, brokerId, brokerEpoch, requests, Set.of());
+    }
+
+    /**
+     * The same while the image lacks topics that the store has. Their leaders have to repeat their proposals: one that
+     * hears of an unknown topic proposes nothing more in its epoch.
+     */
+    public static Decision<Result<List<IsrChangeResult>>> decide(
+            ClusterImage image, int brokerId, long brokerEpoch, List<IsrChangeRequest> requests, Set<String> leftOut) {
         BrokerRegistration sender = image.brokers().get(brokerId);
         if (sender == null || sender.epoch() != brokerEpoch) {
             return Decision.none(Result.rejected(
@@ -48,7 +57,10 @@ public final class IsrChange {
         }
         IsrChange change = new IsrChange(image);
         List<IsrChangeResult> answers = new ArrayList<>(requests.size());
-        requests.forEach(request -> answers.add(change.decide(request)));
+        requests.forEach(request -> answers.add(
+                leftOut.contains(request.topicName())
+                        ? rejected(ErrorCode.UNKNOWN_SERVER_ERROR)
+                        : change.decide(request)));
         change.changed.forEach((topic, partitions) -> change.builder.change(new IsrSet(topic, partitions)));
         return change.builder.answer(Result.of(answers));
     }

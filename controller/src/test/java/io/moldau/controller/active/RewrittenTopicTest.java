@@ -2,10 +2,14 @@ package io.moldau.controller.active;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.controller.policy.IsrChangeRequest;
+import io.moldau.controller.policy.IsrChangeResult;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -140,6 +144,29 @@ class RewrittenTopicTest extends ControllerScene {
         assertThat(tree.text(PATH)).contains("topic_id");
         assertThat(next.alarms.raised()).isEmpty();
         assertSteady(next);
+    }
+
+    @Test
+    void aLeaderRepeatsItsProposalUntilItsTopicHasAnId() {
+        stopAll();
+        rewrite(WITHOUT_ID);
+        Node next = controller(1, Map.of(3, id));
+        assertThat(proposeByName(next, "t")).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+        assertThat(proposeByName(next, "other")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        new Node(3).start();
+        assertThat(proposeByName(next, "t")).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+
+    private ErrorCode proposeByName(Node at, String topic) {
+        List<IsrChangeResult> answers = new ArrayList<>();
+        at.controller.changeIsr(
+                1,
+                tree.czxid("/brokers/ids/1"),
+                List.of(new IsrChangeRequest(topic, Uuid.ZERO, 0, 0, 0, List.of(2), Map.of(), 0)),
+                answer -> answers.addAll(
+                        Objects.requireNonNull(answer.orElseThrow().value())));
+        scheduler.runReady();
+        return answers.get(0).error();
     }
 
     @Test
