@@ -14,13 +14,13 @@ import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.move.LogCopy;
 import io.moldau.broker.log.move.LogCopy.Progress;
 import io.moldau.broker.log.move.MoveThrottle;
+import io.moldau.broker.log.move.NameTakenException;
 import io.moldau.broker.log.move.SourceException;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentExtent;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -156,7 +156,7 @@ public final class LogMove {
 
     private void requireFreeName() throws IOException {
         if (target.disk().exists(context.directory())) {
-            throw new FileAlreadyExistsException(context.directory());
+            throw new NameTakenException(target.name(), context.directory());
         }
     }
 
@@ -446,8 +446,8 @@ public final class LogMove {
             source.fail(operation(), e.failure());
         } else if (error instanceof DiskFullException e) {
             fail(Outcome.CANCELLED, target + " has no room for the log: " + e.getMessage());
-        } else if (error instanceof FileAlreadyExistsException) {
-            fail(Outcome.CANCELLED, target + " has another " + context.directory() + ": see moldau log strays");
+        } else if (error instanceof NameTakenException e) {
+            fail(Outcome.CANCELLED, String.valueOf(e.getMessage()));
         } else if (error instanceof IOException e) {
             target.fail(operation(), e);
         } else if (!(error instanceof RejectedExecutionException)) {

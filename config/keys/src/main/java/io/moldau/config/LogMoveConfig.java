@@ -1,7 +1,6 @@
 package io.moldau.config;
 
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,11 +61,16 @@ public record LogMoveConfig(List<String> cordoned, long bytesPerSecond, int conc
         return paths.stream().anyMatch(path -> absolute(path).equals(absolute(directory)));
     }
 
-    private static String absolute(String path) {
-        try {
-            return Path.of(path).toAbsolutePath().normalize().toString();
-        } catch (InvalidPathException e) {
-            return path;
+    /** The names from the root down to a directory. */
+    private static List<String> absolute(String path) {
+        List<String> names = new ArrayList<>();
+        for (String name : (path.startsWith("/") ? path : System.getProperty("user.dir") + "/" + path).split("/", -1)) {
+            if (name.equals("..") && !names.isEmpty()) {
+                names.remove(names.size() - 1);
+            } else if (!name.isEmpty() && !name.equals(".")) {
+                names.add(name);
+            }
         }
+        return names;
     }
 }

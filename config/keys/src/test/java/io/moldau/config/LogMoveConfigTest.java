@@ -19,7 +19,7 @@ class LogMoveConfigTest {
 
     @Test
     void aCordonNamesDirectoriesAsLogDirsDoes() {
-        LogMoveConfig config = LogMoveConfig.of(cordoning("/a/, b").settings());
+        LogMoveConfig config = LogMoveConfig.of(cordoning("/c/../a/, ./b").settings());
 
         assertThat(List.of("/a", Path.of("b").toAbsolutePath().toString())).allMatch(config::isCordoned);
         assertThat(config.isCordoned("/c")).isFalse();

@@ -32,8 +32,7 @@ class ApiKeyTest {
     @Test
     void everyApiOfClientsAndBrokersIsSupported() {
         List<Integer> expected = Stream.of(
-                        range(0, 33),
-                        range(35, 51),
+                        range(0, 51),
                         range(55, 58),
                         range(60, 61),
                         range(65, 69),
