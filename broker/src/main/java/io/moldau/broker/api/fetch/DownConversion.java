@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 
 /**
  * Converts the records of one fetch for a consumer that knows only format 0 or 1. Headers, transaction markers and, in
@@ -37,6 +36,9 @@ final class DownConversion {
     private static final int MAX_BATCH_BYTES = 64 << 20;
 
     private static final int READ_BYTES = 64 << 10;
+
+    /** Scatters correlation ids, whose steps may be a multiple of the number of partitions. */
+    private static final int GOLDEN_RATIO = 0x9E3779B9;
 
     /**
      * What a consumer gets of one partition.
@@ -62,7 +64,7 @@ final class DownConversion {
     static Map<FetchTarget, Converted> run(Map<FetchTarget, ReadResult> results, byte format, int seed) {
         List<Map.Entry<FetchTarget, ReadResult>> withRecords = new ArrayList<>(results.entrySet());
         withRecords.removeIf(each -> !each.getValue().hasRecords());
-        Collections.rotate(withRecords, new SplittableRandom(seed).nextInt());
+        Collections.rotate(withRecords, (seed * GOLDEN_RATIO) >>> Short.SIZE);
         Map<FetchTarget, Converted> converted = new HashMap<>();
         var buffer = new ReadBuffer(READ_BYTES, MAX_BYTES);
         int room = MAX_BYTES;
