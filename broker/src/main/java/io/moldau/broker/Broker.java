@@ -11,7 +11,6 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
-import io.moldau.broker.network.authentication.LiveListeners;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;

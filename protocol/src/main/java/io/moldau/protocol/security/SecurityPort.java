@@ -2,11 +2,8 @@ package io.moldau.protocol.security;
 
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Background;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** What TLS and SASL need from the machine: files, identity providers, and threads. Safe from any thread. */
 public interface SecurityPort extends StoreReader {
@@ -31,13 +28,5 @@ public interface SecurityPort extends StoreReader {
     Background waitingThreads(String name);
 
     /** The IP addresses of a host as text; none if it is unknown. Blocks. */
-    default List<String> addressesOf(String host) {
-        try {
-            return Stream.of(InetAddress.getAllByName(host))
-                    .map(InetAddress::getHostAddress)
-                    .toList();
-        } catch (UnknownHostException e) {
-            return List.of();
-        }
-    }
+    List<String> addressesOf(String host);
 }

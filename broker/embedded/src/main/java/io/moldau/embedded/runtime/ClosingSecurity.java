@@ -9,6 +9,7 @@ import io.moldau.protocol.security.SecurityPort;
 import io.moldau.protocol.security.ServerMechanism;
 import io.moldau.protocol.security.system.SystemSecurity;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,5 +53,10 @@ final class ClosingSecurity implements SecurityPort, AutoCloseable {
     @Override
     public void close() {
         started.forEach(BackgroundThreads::close);
+    }
+
+    @Override
+    public List<String> addressesOf(String host) {
+        return SystemSecurity.INSTANCE.addressesOf(host);
     }
 }

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * @param closed as they were configured
  * @param opened as they are configured now
  */
-record ListenerChange(List<Endpoint> closed, List<Endpoint> opened) {
+public record ListenerChange(List<Endpoint> closed, List<Endpoint> opened) {
 
     private static final String CLIENT_AUTH = "ssl.client.auth";
 
@@ -33,7 +33,7 @@ record ListenerChange(List<Endpoint> closed, List<Endpoint> opened) {
      *
      * @throws ConfigException if a running broker cannot make the change
      */
-    static ListenerChange between(BrokerConfig before, BrokerConfig after) {
+    public static ListenerChange between(BrokerConfig before, BrokerConfig after) {
         Settings present = new PasswordEncoder(before.settings()).decrypted(ignored -> {});
         Settings next = new PasswordEncoder(after.settings()).decrypted(ignored -> {});
         List<Endpoint> closed = new ArrayList<>(before.network().listeners());
@@ -65,7 +65,7 @@ record ListenerChange(List<Endpoint> closed, List<Endpoint> opened) {
     }
 
     /** The names of the listeners that do not open again. */
-    List<String> removed() {
+    public List<String> removed() {
         List<String> names =
                 new ArrayList<>(closed.stream().map(Endpoint::listener).toList());
         opened.forEach(endpoint -> names.remove(endpoint.listener()));

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Listeners {
     /** How often the broker checks whether its key and trust store files have changed. */
-    static final long RELOAD_MS = 5_000;
+    public static final long RELOAD_MS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
@@ -161,12 +161,12 @@ public final class Listeners {
     }
 
     /** Loads further listeners with the same credentials. Blocks. */
-    Listeners load(BrokerConfig config, List<Endpoint> endpoints) {
+    public Listeners load(BrokerConfig config, List<Endpoint> endpoints) {
         return new Listeners(config, endpoints, credentials, port, clock);
     }
 
     /** Forgets the closed listeners, and takes over the opened ones. Brokers use none of them. */
-    void replace(List<Endpoint> closed, Listeners opened) {
+    public void replace(List<Endpoint> closed, Listeners opened) {
         for (Endpoint endpoint : closed) {
             listeners.remove(endpoint.listener());
             certificates.remove(endpoint);
@@ -176,16 +176,16 @@ public final class Listeners {
         opened.logCertificates();
     }
 
-    boolean hasCertificates() {
+    public boolean hasCertificates() {
         return !certificates.isEmpty();
     }
 
-    void logCertificates() {
+    public void logCertificates() {
         certificates.values().forEach(ListenerCertificates::log);
     }
 
     /** Reads the stores of each listener again, and keeps those that it cannot use. Blocks. */
-    void reload(BrokerConfig config) {
+    public void reload(BrokerConfig config) {
         if (!config.equals(encrypted)) {
             decrypted = decrypt(config);
             encrypted = config;

@@ -15,9 +15,13 @@ import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.security.sasl.SaslMechanisms;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The {@link SecurityPort} of this machine. Stateless. */
 public enum SystemSecurity implements SecurityPort {
@@ -86,5 +90,16 @@ public enum SystemSecurity implements SecurityPort {
     @Override
     public Background waitingThreads(String name) {
         return new BackgroundThreads(name, WAITING_THREADS, MAX_QUEUED);
+    }
+
+    @Override
+    public List<String> addressesOf(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
     }
 }

@@ -1,9 +1,12 @@
-package io.moldau.broker.network.authentication;
+package io.moldau.broker;
 
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.network.authentication.ListenerChange;
+import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.network.authentication.OpenListeners;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
