@@ -119,7 +119,7 @@ public final class IsrChange {
     }
 
     /**
-     * A leader of Kafka 2.8 repeats a refused proposal until it gets a new leader epoch, and meanwhile acknowledges no
+     * A leader of Kafka 2.8 withdraws no refused proposal until it gets a new leader epoch, and meanwhile acknowledges no
      * record that the proposed member lacks.
      */
     private IsrChangeResult fence(String topic, PartitionImage partition, LeaderAndIsr now) {

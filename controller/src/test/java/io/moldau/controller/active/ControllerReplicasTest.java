@@ -104,7 +104,7 @@ class ControllerReplicasTest extends ControllerScene {
         assertThat(proposeTwo(one, id, tree.czxid("/brokers/ids/2"))).isEqualTo(ErrorCode.NONE);
     }
 
-    /** Kafka 2.8 would repeat a refused proposal for ever. */
+    /** Kafka 2.8 would never withdraw a refused proposal. */
     @Test
     void anOldLeaderThatProposesADeadReplicaGetsANewEpoch() {
         Node one = new Node(1).start();

@@ -90,7 +90,7 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
         return epochs;
     }
 
-    private static AlterPartitionResponse response(
+    static AlterPartitionResponse response(
             List<IsrChangeRequest> changes, Optional<Result<List<IsrChangeResult>>> answer) {
         List<IsrChangeResult> answers = answer.map(Result::value).orElse(null);
         if (answers == null) {
@@ -99,11 +99,21 @@ public final class AlterPartitionHandler implements ApiHandler<AlterPartitionReq
         }
         Map<TopicReference, List<PartitionData>> topics = new LinkedHashMap<>();
         for (int i = 0; i < changes.size(); i++) {
+            if (answers.get(i).error() == ErrorCode.UNKNOWN_SERVER_ERROR) {
+                // Every leader repeats a proposal that has no answer. Kafka 2.8 fails to repeat one with an error.
+                continue;
+            }
             topics.computeIfAbsent(
                             new TopicReference(
                                     changes.get(i).topicName(), changes.get(i).topicId()),
                             topic -> new ArrayList<>())
                     .add(partition(changes.get(i), answers.get(i)));
+        }
+        if (topics.isEmpty() && !changes.isEmpty()) {
+            // With an error for the whole request the leader pauses first.
+            return AlterPartitionResponse.builder()
+                    .errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code())
+                    .build();
         }
         List<TopicData> data = new ArrayList<>(topics.size());
         topics.forEach((topic, partitions) -> data.add(new TopicData(topic.name(), topic.id(), partitions)));
