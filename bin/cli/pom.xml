@@ -12,6 +12,8 @@
   <description>The commands, and those that stand in for Kafka's tools</description>
 
   <dependencies>
+    <!-- The compiler reads the annotations of ZooKeeper's classes. -->
+    <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-producer-client</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-consumer-client</artifactId></dependency>

@@ -290,12 +290,12 @@ class PartitionTest {
         fixture.with("max.message.bytes", 200).lead(ZERO);
         ByteBuffer flipped = PartitionFixture.bytes(Batches.of(1, nowMs()));
         flipped.put(flipped.limit() - 1, (byte) ~flipped.get(flipped.limit() - 1));
-        ByteBuffer old = PartitionFixture.bytes(Batches.of(1, nowMs()));
-        old.put(old.position() + RecordBatch.MAGIC_AT, (byte) 1);
+        ByteBuffer unknown = PartitionFixture.bytes(Batches.of(1, nowMs()));
+        unknown.put(unknown.position() + RecordBatch.MAGIC_AT, (byte) 3);
         ByteBuffer cut = PartitionFixture.bytes(Batches.of(1, nowMs()));
         cut.limit(cut.limit() - 1);
         assertThat(errorOf(flipped)).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
-        assertThat(errorOf(old)).isEqualTo(ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+        assertThat(errorOf(unknown)).isEqualTo(ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT);
         assertThat(errorOf(cut)).isEqualTo(ErrorCode.CORRUPT_MESSAGE);
         assertThat(errorOf(ByteBuffer.allocate(0))).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(append(Batches.ofSize(300, nowMs()), 1).error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);

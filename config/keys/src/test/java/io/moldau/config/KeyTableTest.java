@@ -31,6 +31,7 @@ class KeyTableTest {
                         entry("moldau.audit.interval.ms", "unknown to Kafka"),
                         entry("moldau.audit.repair.bytes.per.second", "unknown to Kafka"),
                         entry("moldau.audit.verify.reads", "unknown to Kafka"),
+                        entry("moldau.log.verify.compressed", "unknown to Kafka"),
                         entry("moldau.authentication.timeout.ms", "unknown to Kafka"),
                         entry("moldau.http.client.config", "unknown to Kafka"),
                         entry("moldau.rules.interval.ms", "unknown to Kafka"),
