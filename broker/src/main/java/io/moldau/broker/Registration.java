@@ -90,7 +90,12 @@ final class Registration {
         }
         String problem = "the controller, broker %d, runs with an %s below %s"
                 .formatted(controllerId, InterBrokerProtocol.KEY, InterBrokerProtocol.LOWEST);
-        if (!live.completeExceptionally(new StartupException(problem + ". " + InterBrokerProtocol.REMEDY))) {
+        if (!live.isDone()) {
+            // The registration would keep Kafka from taking this broker's place again until the session expires.
+            membership.leave();
+            ports.store().close();
+            live.completeExceptionally(new StartupException(problem + ". " + InterBrokerProtocol.REMEDY));
+        } else if (!live.isCompletedExceptionally()) {
             ports.alarms().raise(OLD_CONTROLLER, Alarm.Level.WARNING, problem, InterBrokerProtocol.REMEDY + ".");
         }
     }

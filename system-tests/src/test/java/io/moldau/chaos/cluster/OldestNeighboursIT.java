@@ -1,7 +1,7 @@
 package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
@@ -74,7 +74,9 @@ class OldestNeighboursIT {
     }
 
     private static void assertRefused(Cluster cluster, Consumer<BrokerProcess> setup, String... texts) {
-        assertThatThrownBy(() -> cluster.add(BrokerKind.MOLDAU, 2, setup)).hasMessageContainingAll(texts);
-        assertThat(cluster.broker(2).isAlive()).isFalse();
+        // A broker that learns of the obstacle only from the controller may answer a client before it ends.
+        Throwable unused = catchThrowable(() -> cluster.add(BrokerKind.MOLDAU, 2, setup));
+        ClusterView.await("the end of the broker", () -> !cluster.broker(2).isAlive());
+        assertThat(cluster.broker(2).output()).contains(texts);
     }
 }
