@@ -129,7 +129,8 @@ final class LogAppender {
     }
 
     /**
-     * Appends the leader's batches unchanged, with one write for those that continue the active segment.
+     * Appends the leader's batches unchanged, with one write for those that continue the active segment. Of a
+     * compressed message of format 0 or 1 that begins before the log's end, it appends the rest.
      *
      * @return the number of bytes appended; 0 while a truncation is pending
      */
@@ -145,6 +146,13 @@ final class LogAppender {
         boolean more = walk.next();
         while (more) {
             if (batch.baseOffset() < state.end()) {
+                if (batch.isLegacy()
+                        && batch.nextOffset() > state.end()
+                        && state.segments().sizeInBytes() > 0) {
+                    appendAll(restOf(batch), config, nowMs);
+                    more = walk.next();
+                    continue;
+                }
                 state.beginBelowStart(batch, limits, nowMs);
             }
             boolean roll = rollsBefore(batch, limits, nowMs);
@@ -164,6 +172,23 @@ final class LogAppender {
         }
         flushIfDue(config);
         return walk.nextPosition() - batches.position();
+    }
+
+    /**
+     * The records of a compressed message from the log's end on. Replicas need not agree on where such messages begin
+     * and end: compaction moves both, and no leader epoch shows a divergence.
+     */
+    private ByteBuffer restOf(RecordBatch message) {
+        try (var records = new BatchFilter(MAX_CONVERTED_BYTES)) {
+            for (records.open(message); records.next(); ) {
+                if (records.offset() >= state.end()) {
+                    records.keep();
+                }
+            }
+            return records.write();
+        } catch (InvalidBatchException e) {
+            throw new ApiException(e.defect().errorCode(), String.valueOf(e.getMessage()));
+        }
     }
 
     /** Decides whether the batch starts a new segment, and chooses that segment's jitter. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs with records from before Kafka 0.11, which have format 0 or 1. */
 class OldFormatTest {
@@ -169,6 +170,29 @@ class OldFormatTest {
                 .isEqualTo(-1);
         fixture.run(() -> log.truncateTo(7, fixture.nowMs()));
         assertThat(log.endOffset()).isEqualTo(codec.equals("none") ? 7 : 6);
+    }
+
+    /** An earlier leader may have compacted the end of that message away, or an election was unclean. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aFollowerTakesTheRestOfAMessageThatBeginsBeforeItsEnd(int format) {
+        Log log = open();
+        byte[] earlier = Messages.of(format, "gzip", 0, "a=1", "b=1");
+        byte[] leaders = Messages.join(
+                Messages.of(format, "gzip", 0, "a=1", "b=1", "c=1", "d"),
+                Messages.of(format, "gzip", 4, "e=1", "f=1"),
+                Messages.of(format, "gzip", 5, "f=1", "g=1"));
+        fixture.onLoop(() -> log.appendAsFollower(ByteBuffer.wrap(earlier), fixture.nowMs()));
+
+        int taken = fixture.onLoop(() -> log.appendAsFollower(ByteBuffer.wrap(leaders), fixture.nowMs()));
+
+        assertThat(taken).isEqualTo(leaders.length);
+        assertThatThrownBy(() -> fixture.onLoop(() -> log.appendAsFollower(ByteBuffer.wrap(earlier), fixture.nowMs())))
+                .hasMessageContaining("ends at offset 7 and received offset 0");
+        ByteBuffer stored = read(restart(), 0);
+        assertThat(Messages.read(stored)).containsExactly("0:a=1", "1:b=1", "2:c=1", "3:d", "4:e=1", "5:f=1", "6:g=1");
+        assertThat(Messages.kinds(stored)).containsOnly(format + " gzip");
+        assertThat(Messages.timestamps(stored).get(2)).isEqualTo(format == 0 ? -1 : Messages.EPOCH_MS + 2);
     }
 
     @ParameterizedTest
