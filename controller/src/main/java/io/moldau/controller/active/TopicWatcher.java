@@ -230,13 +230,14 @@ final class TopicWatcher {
     }
 
     private void askForIds(List<StoredTopic> topics) {
-        Map<Integer, List<TopicPartition>> toAsk = LostTopicId.logsToAsk(decisions.image(), topics);
+        ClusterImage asked = decisions.image();
+        Map<Integer, List<TopicPartition>> toAsk = LostTopicId.logsToAsk(asked, topics);
         requests.await(toAsk, ID_WAIT_MS, reads.lifetime().bind(logs -> {
             Map<String, Uuid> ids = new TreeMap<>();
             List<String> unknown = new ArrayList<>();
             for (StoredTopic topic : topics) {
                 if (decisions.image().topic(topic.name()) == null) {
-                    LostTopicId.find(topic, logs, context.kafkaHasNoId().test(topic.name()), context.random())
+                    LostTopicId.find(topic, logs, id -> keepsNoId(id, topic.name()), context.random())
                             .ifPresentOrElse(id -> ids.put(topic.name(), id), () -> unknown.add(topic.name()));
                 }
             }
@@ -248,10 +249,19 @@ final class TopicWatcher {
             }
             unknown.forEach(name -> defects.put(name, Defect.NO_ID));
             report();
-            if (!toAsk.keySet().stream().allMatch(logs::hasAnswerOf)) {
+            // A broker that has come meanwhile found no defect to recheck.
+            if (!toAsk.keySet().stream().allMatch(logs::hasAnswerOf)
+                    || !asked.brokers().equals(decisions.image().brokers())) {
                 adopt(unknown);
             }
         }));
+    }
+
+    private boolean keepsNoId(int brokerId, String topic) {
+        ClusterImage image = decisions.image();
+        return image.isLive(brokerId)
+                && !image.isMoldau(brokerId)
+                && context.kafkaHasNoId().test(topic);
     }
 
     private void submit(List<StoredTopic> found, Map<String, Uuid> ids) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,12 +42,14 @@ public final class LostTopicId {
      * The id that the topic has had, or a new one if its logs have none; empty while the answers do not decide it. A
      * replica that is not in sync may have the log of an earlier topic, and counts only when all have answered.
      *
-     * @param kafkaHasNoId whether the replicas on Kafka's brokers, which cannot be asked, are known to have none
+     * @param keepsNoId whether a broker, which cannot be asked, is known to keep the topic without an id. One that is
+     *     down may be Moldau, and have one
      */
-    public static Optional<Uuid> find(StoredTopic topic, LogEnds logs, boolean kafkaHasNoId, RandomGenerator random) {
+    public static Optional<Uuid> find(StoredTopic topic, LogEnds logs, IntPredicate keepsNoId, RandomGenerator random) {
         List<LogEnd> inSync = new ArrayList<>();
         List<LogEnd> all = new ArrayList<>();
         boolean isComplete = true;
+        boolean isInSyncWithoutId = false;
         for (Map.Entry<Integer, LeaderAndIsr> partition : topic.leaderships().entrySet()) {
             LeaderAndIsr state = partition.getValue();
             List<Integer> isr = state.isr().isEmpty() ? state.lastInSync() : state.isr();
@@ -59,6 +62,7 @@ public final class LostTopicId {
                 LogEnd log = logs.reported(id, new TopicPartition(topic.name(), partition.getKey()));
                 if (log == null || !log.tellsTopicId()) {
                     isComplete = false;
+                    isInSyncWithoutId |= isr.contains(id) && keepsNoId.test(id);
                 } else if (!log.equals(LogEnd.NONE)) {
                     all.add(log);
                     if (isr.contains(id)) {
@@ -73,7 +77,7 @@ public final class LostTopicId {
             return lastKnown.stream().findFirst();
         } else if (!trusted.isEmpty()) {
             return majority(trusted);
-        } else if (kafkaHasNoId && lastKnown.isEmpty() && !isComplete) {
+        } else if (isInSyncWithoutId && lastKnown.isEmpty()) {
             return Optional.of(TopicCreation.newTopicId(random));
         } else if (!ids(all).isEmpty()) {
             return isComplete ? majority(ids(all)) : Optional.empty();

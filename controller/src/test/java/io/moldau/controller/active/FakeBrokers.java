@@ -63,6 +63,9 @@ final class FakeBrokers implements BrokerChannel {
     /** The id of all topics in the metadata of the brokers. */
     Uuid lastKnownTopicId = Uuid.ZERO;
 
+    /** How long the brokers take to describe their logs. */
+    long logEndsDelayMs;
+
     final List<String> received = new ArrayList<>();
 
     FakeBrokers(Loop loop) {
@@ -131,7 +134,9 @@ final class FakeBrokers implements BrokerChannel {
     @Override
     public void send(int brokerId, ApiMessage request, Consumer<ApiMessage> onResponse) {
         received.add(brokerId + " " + describe(request));
-        if (!silent.contains(brokerId)) {
+        if (logEndsDelayMs > 0 && request instanceof DescribeLogEndsRequest) {
+            loop.schedule(logEndsDelayMs, () -> onResponse.accept(respond(brokerId, request)));
+        } else if (!silent.contains(brokerId)) {
             loop.execute(() -> onResponse.accept(respond(brokerId, request)));
         }
     }

@@ -136,14 +136,53 @@ class RewrittenTopicTest extends ControllerScene {
     }
 
     @Test
-    void belowProtocol28TheTopicGetsAnIdAlthoughNoReplicaAnswers() {
+    void aReplicaThatComesWhileTheOthersAreAskedIsAskedAsWell() {
+        stopAll();
+        rewrite(WITHOUT_ID);
+        Node next = new Node(4);
+        next.brokers.topicIds.put(3, id);
+        next.brokers.logEndsDelayMs = TopicWatcher.ID_WAIT_MS / 2;
+        next.start();
+
+        new Node(3).start();
+        scheduler.advance(2 * TopicWatcher.ID_WAIT_MS);
+
+        assertThat(tree.text(PATH)).isEqualTo(original);
+        assertThat(next.alarms.raised()).isEmpty();
+    }
+
+    @Test
+    void belowProtocol28TheTopicGetsAnIdOnceKafkaHasAReplicaInSync() {
         stopAll();
         rewrite(WITHOUT_ID);
         kafkaHasNoIds = true;
         Node next = controller(1, Map.of());
+
+        registerKafka(4);
+        assertThat(tree.text(PATH)).doesNotContain("topic_id");
+        registerKafka(3);
+
         assertThat(tree.text(PATH)).contains("topic_id");
         assertThat(next.alarms.raised()).isEmpty();
         assertSteady(next);
+    }
+
+    private void registerKafka(int brokerId) {
+        tool.write(StoreOp.createEphemeral(
+                StorePaths.broker(brokerId), bytes("{\"version\":1,\"host\":\"kafka\",\"port\":9092}")));
+    }
+
+    @Test
+    void belowProtocol28TheTopicStillWaitsForABrokerThatIsDown() {
+        stopAll();
+        rewrite(WITHOUT_ID);
+        kafkaHasNoIds = true;
+        // Broker 1 has the seed that made the id, and would invent the same.
+        controller(4, Map.of(3, id));
+
+        new Node(3).start();
+
+        assertThat(tree.text(PATH)).isEqualTo(original);
     }
 
     @Test
