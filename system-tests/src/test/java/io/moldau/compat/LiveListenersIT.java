@@ -7,6 +7,7 @@ import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.Limits;
+import io.moldau.process.MoldauCommand;
 import io.moldau.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,8 +57,26 @@ class LiveListenersIT {
                 String alone = "PLAINTEXT://" + broker.bootstrap();
                 set(outside, 1, Map.of("listeners", alone, "advertised.listeners", alone));
             }
-            assertThatThrownBy(() -> new Socket("127.0.0.1", port).close()).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
+                    .isInstanceOf(IOException.class);
             broker.assertNoDefect();
+        }
+    }
+
+    @Test
+    void aMistypedAdvertisedAddressIsTakenBackThroughTheBootstrapServer() throws Exception {
+        try (Cluster cluster = Cluster.start("LiveListenersIT-typo", broker -> {}, 1)) {
+            String address = cluster.broker(1).bootstrap();
+            String wrong = "advertised.listeners=PLAINTEXT://127.0.0.1:" + Ports.free();
+            MoldauCommand.run(address, 0, "config", "set", "--broker", "1", wrong);
+
+            MoldauCommand.run(address, 0, "config", "set", "--broker", "1", "--unset", "advertised.listeners");
+
+            try (Admin admin = cluster.admin()) {
+                assertThat(admin.describeCluster().nodes().get())
+                        .containsExactly(
+                                new Node(1, "127.0.0.1", cluster.broker(1).port()));
+            }
         }
     }
 

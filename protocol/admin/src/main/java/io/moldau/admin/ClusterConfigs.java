@@ -28,6 +28,7 @@ final class ClusterConfigs implements ConfigAdmin {
 
     private static final byte SET = 0;
     private static final byte DELETE = 1;
+    private static final List<String> ADDRESSES = List.of("listeners", "advertised.listeners");
 
     private final RequestRouter router;
 
@@ -104,9 +105,42 @@ final class ClusterConfigs implements ConfigAdmin {
         IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder()
                 .resources(List.of(new AlterConfigsResource(resource.type().code(), resource.name(), changes)))
                 .build();
-        return send(resource, request, IncrementalAlterConfigsResponse.class, answer -> answer)
+        Class<IncrementalAlterConfigsResponse> type = IncrementalAlterConfigsResponse.class;
+        int version = request.apiKey().highestVersion();
+        boolean changesAddresses = changes.stream().anyMatch(change -> ADDRESSES.contains(change.name()));
+        return (resource.isOneBroker() && changesAddresses
+                        ? routeTo(resource)
+                                .thenCompose(route -> router.send(route, request, version, type, answer -> answer))
+                        : send(resource, request, type, answer -> answer))
                 .thenAccept(answer ->
                         answer.responses().forEach(r -> ResponseErrors.check(r.errorCode(), r.errorMessage())));
+    }
+
+    /**
+     * Only a broker itself changes its settings, and a wrong advertised address cuts it off from the request that would
+     * correct that address. The first bootstrap server then takes its place, if it is that broker.
+     */
+    private CompletableFuture<Route> routeTo(ConfigResource broker) {
+        Route advertised = new Route.ToBroker(Integer.parseInt(broker.name()));
+        Route direct = new Route.ToFirstBootstrapServer();
+        return reaches(advertised, broker)
+                .thenCompose(isReached -> isReached
+                        ? CompletableFuture.completedFuture(advertised)
+                        : reaches(direct, broker).thenApply(isThere -> isThere ? direct : advertised));
+    }
+
+    /** A broker describes the settings of no other. */
+    private CompletableFuture<Boolean> reaches(Route route, ConfigResource broker) {
+        DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+                .resources(List.of(new DescribeConfigsResource(broker.type().code(), broker.name(), ADDRESSES)))
+                .build();
+        return router.send(
+                        route,
+                        request,
+                        request.apiKey().highestVersion(),
+                        DescribeConfigsResponse.class,
+                        answer -> answer.results().get(0).errorCode() == ErrorCode.NONE.code())
+                .exceptionally(failure -> false);
     }
 
     private <R extends ApiMessage, T> CompletableFuture<T> send(

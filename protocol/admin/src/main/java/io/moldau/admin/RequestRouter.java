@@ -179,7 +179,8 @@ final class RequestRouter {
                 });
     }
 
-    private <R extends ApiMessage, T> CompletableFuture<T> send(
+    /** Like {@link #sendToBroker}, for any destination. */
+    <R extends ApiMessage, T> CompletableFuture<T> send(
             Route route, ApiMessage request, int maxVersion, Class<R> type, Function<R, T> read) {
         RoutedRequest<R, T> routed = new RoutedRequest<>(
                 this, route, request, maxVersion, type, read, clock.monotonicMs() + waitLimitMs(route));

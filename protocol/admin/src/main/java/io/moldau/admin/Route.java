@@ -44,6 +44,29 @@ sealed interface Route {
         }
     }
 
+    /** Whichever broker answers at the first bootstrap address. */
+    record ToFirstBootstrapServer() implements Route {
+        @Override
+        public boolean isKnown(ClusterMetadata metadata) {
+            return true;
+        }
+
+        @Override
+        public void send(ClusterClient client, Call<?> call) {
+            client.sendToFirstBootstrapServer(call);
+        }
+
+        @Override
+        public boolean hasMoved(ErrorCode error) {
+            return false;
+        }
+
+        @Override
+        public String name() {
+            return "first bootstrap server";
+        }
+    }
+
     /** The broker with this id: its response is final. */
     record ToBroker(int id) implements Route {
         @Override

@@ -220,6 +220,16 @@ public final class ClusterClient {
         chooseAny().send(call);
     }
 
+    /** Sends a call to the first bootstrap server, whatever address the metadata has for the broker there. */
+    public void sendToFirstBootstrapServer(Call<?> call) {
+        loop.assertOnLoop();
+        if (closed) {
+            refuse(call, "the client is closed");
+        } else {
+            bootstrap.get(0).send(call);
+        }
+    }
+
     /**
      * Sends a call to the controller; if the controller is unknown, the call fails at once and the metadata is
      * refreshed.
