@@ -3,6 +3,7 @@ package io.moldau.config;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,9 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
             "\\s*+org\\.apache\\.kafka\\.common\\.security\\.(?:plain\\.Plain|scram\\.Scram)LoginModule\\s++\\w++"
                     + "(?:\\s++[\\w.$-]++\\s*+=\\s*+(?:[\\w.$-]++|\"(?:[^\"\\\\\\r\\n]++|\\\\[\"\\\\])*+\"))*+\\s*+;\\s*+");
 
+    private static final Pattern JAAS_OF_MECHANISM =
+            Pattern.compile("listener\\.name\\..+\\.[^.]+\\.sasl\\.jaas\\.config");
+
     /** Kafka applies these at run time, and Moldau has nothing in their place. */
     private static final Set<String> NOT_APPLIED =
             Set.of("metric.reporters", "ssl.secure.random.implementation", "sasl.kerberos.kinit.cmd");
@@ -46,7 +50,7 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
 
     /**
      * Why a dynamic setting is refused, with key and value; empty if it is accepted. Moldau accepts every setting that
-     * Kafka accepts and that weakens no protection, with or without an effect here: plug-ins and Kafka brokers read the
+     * works in Kafka and weakens no protection, with or without an effect here: plug-ins and Kafka brokers read the
      * same settings.
      *
      * @param forAll whether the setting is for all brokers
@@ -64,7 +68,22 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
             return Optional.of(name + ": changes for one listener at a time, as listener.name.<listener>." + name);
         }
         return settingProblem(name, value, forAll)
-                .or(() -> Optional.ofNullable(key).flatMap(known -> known.refusal(value)));
+                .or(() -> Optional.ofNullable(key).flatMap(known -> known.refusal(value)))
+                .or(() -> key == null ? Optional.empty() : spellingProblem(name));
+    }
+
+    /** Why no listener would read a known key under this name. Kafka stores such a setting, and ignores it. */
+    private static Optional<String> spellingProblem(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        if (!baseOf(name).equals(name) && !lower.equals(name)) {
+            return Optional.of(name + " would have no effect: listeners and mechanisms in a key are in lower case;"
+                    + " write " + lower);
+        } else if (baseOf(name).equals("sasl.jaas.config")
+                && !JAAS_OF_MECHANISM.matcher(name).matches()) {
+            return Optional.of(
+                    name + " would have no effect: write listener.name.<listener>.<mechanism>.sasl.jaas.config");
+        }
+        return Optional.empty();
     }
 
     private static Optional<String> settingProblem(String name, String value, boolean forAll) {

@@ -124,6 +124,10 @@ class BrokerOverridesTest {
             listener.name.x.plain.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b;\\"c"; | false |
             listener.name.x.plain.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required; a.B required; | false | listener.name.x.plain.sasl.jaas.config: no client
             listener.name.x.gssapi.sasl.jaas.config | com.sun.security.auth.module.Krb5LoginModule required; | false | listener.name.x.gssapi.sasl.jaas.config: no client
+            listener.name.x.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required; | false | listener.name.x.sasl.jaas.config would have no effect
+            sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required; | false | sasl.jaas.config would have no effect
+            listener.name.x.PLAIN.sasl.jaas.config | org.apache.kafka.common.security.plain.PlainLoginModule required; | false | listener.name.x.PLAIN.sasl.jaas.config would have no effect
+            listener.name.X.ssl.client.auth   | required | false | listener.name.X.ssl.client.auth would have no effect
             listener.name.x.ssl.principal.mapping.rules | DEFAULT | false |
             listener.name.x.ssl.principal.mapping.rules | DEFAULT | true  | listener.name.x.ssl.principal.mapping.rules: applies to a single broker
             ssl.principal.mapping.rules       | DEFAULT | false | ssl.principal.mapping.rules: a change takes a restart
