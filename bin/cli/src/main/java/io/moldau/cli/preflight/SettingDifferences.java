@@ -1,5 +1,6 @@
 package io.moldau.cli.preflight;
 
+import io.moldau.admin.ConfigValue;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.KeyTable;
@@ -28,6 +29,7 @@ record SettingDifferences(Subject subject, Report report) {
         LiveCluster cluster = subject.cluster();
         if (cluster != null) {
             runningBroker(cluster);
+            unread(cluster);
         }
     }
 
@@ -85,6 +87,32 @@ record SettingDifferences(Subject subject, Report report) {
                     "the file has changed since the broker's start, or the start had --override; " + subject.successor()
                             + " gets only what you give it",
                     "unless the change is meant, add them to the file, or pass the same --override here and at the start");
+        }
+    }
+
+    /** Finds keys that were added after the broker's start, or that Kafka overlooks behind a byte order mark. */
+    private void unread(LiveCluster cluster) {
+        Map<String, ConfigValue> running = cluster.settings().getOrDefault(subject.broker(), Map.of());
+        List<String> keys = new ArrayList<>();
+        subject.file().written().forEach((key, written) -> {
+            ConfigValue found = running.get(key);
+            if (found != null
+                    && !COMPARED_ELSEWHERE.contains(key)
+                    && !isSame(cluster.value(subject.broker(), key), written)
+                    && found.layers().stream()
+                            .noneMatch(layer -> layer.source() == ConfigSource.STATIC_BROKER_CONFIG
+                                    && layer.name().equals(key))) {
+                keys.add(key);
+            }
+        });
+        if (!keys.isEmpty()) {
+            report.warning(
+                    "unread_settings",
+                    "broker " + subject.broker() + " runs without these keys of "
+                            + subject.file().path() + ": " + String.join(", ", keys),
+                    "the file has changed since the broker's start, or Kafka overlooks a key behind a byte order mark; "
+                            + subject.successor() + " may apply them for the first time",
+                    "unless the change is meant, remove them from the file");
         }
     }
 

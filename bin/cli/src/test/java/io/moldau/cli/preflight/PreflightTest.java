@@ -614,6 +614,17 @@ class PreflightTest {
                 .isEmpty();
     }
 
+    /** Kafka takes a byte order mark for a part of the first key, and so runs without that key. */
+    @Test
+    void aKeyOfTheFileThatTheRunningBrokerHasNotRead() throws IOException {
+        Files.writeString(file, "\uFEFFlog.retention.hours=1\r\n" + Files.readString(file));
+        admin.configs.of(ConfigResource.broker(1)).put("log.retention.hours", "168");
+        assertThat(report().path("warnings").toString()).contains("unread_settings", "log.retention.hours");
+
+        admin.configs.of(ConfigResource.broker(1)).put("log.retention.hours", "1");
+        assertThat(checks(report(), "warnings")).doesNotContain("unread_settings");
+    }
+
     private void assertOnlyObstacle(String check, String named, String... options) {
         JsonNode report = report(options);
         assertThat(checks(report, "obstacles")).as("%s", report).containsExactly(check);
