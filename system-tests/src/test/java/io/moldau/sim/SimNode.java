@@ -133,6 +133,11 @@ public final class SimNode {
         settings.put(key, value);
     }
 
+    /** Leaves a key out at all later starts. */
+    void unconfigure(String key) {
+        settings.remove(key);
+    }
+
     /** Names only these disks in {@code log.dirs} at all later starts. */
     void listOnly(List<SimDisk> some) {
         listed = some;
