@@ -198,7 +198,7 @@ public final class KafkaDumpLog implements Callable<Integer> {
 
         @Override
         public void record(RecordBatch batch, LogRecord record, @Nullable ControlRecord marker) {
-            StringBuilder line = new StringBuilder("|");
+            StringBuilder line = new StringBuilder(skipMetadata ? "" : "|");
             if (!skipMetadata && batch.isLegacy()) {
                 if (record.offset() == batch.baseOffset() || !checksums.hasNext()) {
                     checksums = LongStream.of(MessageSets.checksums(batch, FileDump.MAX_BATCH_BYTES))
@@ -229,7 +229,9 @@ public final class KafkaDumpLog implements Callable<Integer> {
                         : transactionsDecoder
                                 ? CoordinatorDecoder.transaction(record.offset(), record.key(), record.value())
                                 : new Decoded(text(record.key()), text(record.value()));
-                line.append(decoded.key() == null ? "" : " key: " + Untrusted.visible(decoded.key()));
+                if (decoded.key() != null) {
+                    line.append((skipMetadata ? "| key: " : " key: ") + Untrusted.visible(decoded.key()));
+                }
                 line.append(decoded.payload() == null ? "" : " payload: " + Untrusted.visible(decoded.payload()));
             }
             console.out().println(line);

@@ -87,6 +87,26 @@ class LogCommandsTest {
     }
 
     @Test
+    void kafkasToolBeginsARecordWithoutMetadataAndKeyWithItsPayload() throws IOException {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, 1000, 1000);
+        builder.tryAppend(1_000, bytes("k"), bytes("1"), List.of());
+        builder.tryAppend(1_000, null, bytes("2"), List.of());
+        builder.tryAppend(1_000, null, null, List.of());
+        try (Codecs codecs = new Codecs();
+                var file = Files.newByteChannel(directory.resolve(SEGMENT), StandardOpenOption.WRITE)) {
+            file.write(builder.build(codecs, RecordBatch.NO_PRODUCER_ID, (short) -1, RecordBatch.NO_SEQUENCE));
+        }
+
+        console.run(
+                KafkaDumpLog::new,
+                "--files=" + directory.resolve(SEGMENT),
+                "--print-data-log",
+                "--skip-record-metadata");
+
+        assertThat(console.out().lines()).endsWith("| key: k payload: 1", " payload: 2", "");
+    }
+
+    @Test
     void kafkasToolReportsAnIndexThatDoesNotFitItsLog() throws IOException {
         Path index = directory.resolve("orders-0/00000000000000000000.index");
         byte[] entries = ByteBuffer.allocate(16)
