@@ -44,6 +44,9 @@ public final class FakeLogs implements LogAdmin {
     /** How often someone has asked the leaders for log end offsets. */
     public int endLookups;
 
+    /** The directories that refuse moves. */
+    public final List<String> cordoned = new ArrayList<>();
+
     private final Map<TopicPartition, Log> logs = new TreeMap<>();
 
     /** A log whose records begin at {@code start} and have these timestamps. */
@@ -122,6 +125,8 @@ public final class FakeLogs implements LogAdmin {
                     .orElse(null);
             if (target == null) {
                 refused.put(partition, new ApiException(ErrorCode.LOG_DIR_NOT_FOUND));
+            } else if (cordoned.contains(path)) {
+                refused.put(partition, new ApiException(ErrorCode.INVALID_REPLICA_ASSIGNMENT));
             } else if (own.stream().noneMatch(each -> each.replicas().containsKey(partition))) {
                 refused.put(partition, new ApiException(ErrorCode.REPLICA_NOT_AVAILABLE));
             } else {

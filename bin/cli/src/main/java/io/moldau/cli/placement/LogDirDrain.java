@@ -48,11 +48,13 @@ final class LogDirDrain {
             throw new Failure("broker " + broker + " is not running: only a running broker moves its replicas");
         }
         List<String> paths = directories().stream().map(LogDirDescription::path).toList();
-        this.directory = paths.stream()
-                .filter(each -> names(path, each))
-                .findFirst()
-                .orElseThrow(() -> new Failure(
-                        "broker " + broker + " has no log directory " + path + "; it has " + String.join(", ", paths)));
+        List<String> matches = paths.stream().filter(each -> names(path, each)).toList();
+        if (matches.isEmpty()) {
+            throw LogDirMoves.noSuchDirectory(broker, path, paths);
+        } else if (matches.size() > 1) {
+            throw new Failure(path + " may be any of " + String.join(", ", matches) + "; give the whole path");
+        }
+        this.directory = matches.get(0);
         readSettings();
         List<String> named =
                 List.of(settings.getOrDefault(LogMoveConfig.CORDONED, "").split(",", -1));

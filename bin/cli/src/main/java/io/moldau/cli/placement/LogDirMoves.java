@@ -93,6 +93,25 @@ public final class LogDirMoves {
                 .toList();
     }
 
+    /** Fails unless each broker has the directories that its replicas are to get, in this very spelling. */
+    void requireDirectories(Map<Replica, String> targets) {
+        for (int broker : brokersOf(targets.keySet())) {
+            List<String> paths = directories(List.of(broker)).stream()
+                    .map(LogDirDescription::path)
+                    .toList();
+            targets.forEach((replica, path) -> {
+                if (replica.broker() == broker && !paths.contains(path)) {
+                    throw noSuchDirectory(broker, path, paths);
+                }
+            });
+        }
+    }
+
+    static Failure noSuchDirectory(int broker, String path, List<String> paths) {
+        return new Failure(
+                "broker " + broker + " has no log directory " + path + "; it has " + String.join(", ", paths));
+    }
+
     /** The replicas in these log directories, as far as they are online. */
     public static SortedMap<Replica, Location> locate(List<LogDirDescription> directories) {
         SortedMap<Replica, Location> found = new TreeMap<>();
@@ -187,13 +206,13 @@ public final class LogDirMoves {
      */
     boolean run(Map<Replica, String> targets, MoveOptions options, InstantSource clock, Pause pause) {
         Set<Integer> brokers = brokersOf(targets.keySet());
+        begin(targets, options);
+        if (!options.isWaiting()) {
+            err.println("The moves between log directories have begun. Run this again to wait for them"
+                    + (options.throttle() == null ? "." : ", and to remove the throttle."));
+            return false;
+        }
         try {
-            begin(targets, options);
-            if (!options.isWaiting()) {
-                err.println("The moves between log directories have begun. Run this again to wait for them"
-                        + (options.throttle() == null ? "." : ", and to remove the throttle."));
-                return false;
-            }
             await(targets, clock, pause);
         } catch (Failure e) {
             removeThrottles(brokers);
@@ -209,7 +228,12 @@ public final class LogDirMoves {
         if (limit != null) {
             throttle(brokersOf(targets.keySet()), limit);
         }
-        start(targets);
+        try {
+            start(targets);
+        } catch (Failure e) {
+            removeThrottles(brokersOf(targets.keySet()));
+            throw e;
+        }
     }
 
     /**

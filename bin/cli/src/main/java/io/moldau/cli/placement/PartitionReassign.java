@@ -117,6 +117,7 @@ public final class PartitionReassign extends AdminCommand {
             Map<Replica, String> logDirs = wanted.logDirs();
             LogDirMoves withinBrokers = new LogDirMoves(admin, console.err());
             targets.forEach((partition, brokers) -> place(layout, partition, brokers));
+            withinBrokers.requireDirectories(logDirs);
             Plan plan = layout.plan();
             List<Move> moving = layout.ongoingMoves((partition, each) -> targets.containsKey(partition));
             plan.print(format.format(), !dryRun, console.out());

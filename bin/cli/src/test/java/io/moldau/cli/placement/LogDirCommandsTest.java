@@ -95,6 +95,10 @@ class LogDirCommandsTest {
         return run((c, a) -> new BrokerUndrain(c, a, () -> now, this::pause), arguments);
     }
 
+    private int reassign(String... arguments) {
+        return run((c, a) -> new PartitionReassign(c, a, () -> now, this::pause), arguments);
+    }
+
     private String file(int partition, String logDirs) throws IOException {
         String plan =
                 "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":%d,\"replicas\":[1],\"log_dirs\":%s}]}";
@@ -183,6 +187,44 @@ class LogDirCommandsTest {
     }
 
     @Test
+    void aRelativePathMustNameOneDirectory() {
+        admin.logs.directories.add(new LogDirDescription(1, "/disk/a", true, 1_000 * MIB, 500 * MIB, new TreeMap<>()));
+
+        assertThat(drain("1", "--log-dir", "a", "--execute")).isOne();
+
+        assertThat(console.err()).contains("a may be any of /a, /disk/a");
+        assertThat(settings).doesNotContainKey(CORDONED);
+        assertThat(drain("1", "--log-dir", "disk/a")).isZero();
+        assertThat(console.err()).contains("cordons /disk/a");
+    }
+
+    @Test
+    void aFileWithAWrongDirectoryChangesNothing() throws IOException {
+        String entry = "{\"topic\":\"t\",\"partition\":%d,\"replicas\":[1],\"log_dirs\":[\"%s\"]}";
+        String plan = "{\"partitions\":[" + entry.formatted(0, "/b") + "," + entry.formatted(1, "/c/") + "]}";
+        String file = Files.writeString(temporary.resolve("plan.json"), plan).toString();
+
+        for (String option : List.of("--dry-run", "--throttle=1k")) {
+            assertThat(reassign("--from-file", file, option)).isOne();
+            assertThat(console.err()).contains("broker 1 has no log directory /c/; it has /a, /b, /c");
+        }
+
+        assertThat(layout()).containsExactly("0 1 2", "3", "");
+        assertThat(settings).doesNotContainKey(RATE);
+    }
+
+    @Test
+    void aRefusedMoveLeavesNoThrottle() throws IOException {
+        admin.logs.cordoned.add("/c");
+
+        assertThat(reassign("--from-file", file(1, "[\"/c\"]"), "--throttle=1k"))
+                .isOne();
+
+        assertThat(console.err()).contains("refused to move 1 of 1");
+        assertThat(settings).doesNotContainKey(RATE);
+    }
+
+    @Test
     void aMoveThatFailsFailsTheDrain() {
         onPause = () -> {
             admin.logs.directories.get(2).replicas().clear();
@@ -210,13 +252,10 @@ class LogDirCommandsTest {
 
     @Test
     void reassignFollowsTheLogDirectoriesOfAFile() throws IOException {
-        BiFunction<Console, AdminFactory, Callable<Integer>> reassign =
-                (c, a) -> new PartitionReassign(c, a, () -> now, this::pause);
-
-        assertThat(run(reassign, "--from-file", file(1, "[\"/c\"]"))).isZero();
+        assertThat(reassign("--from-file", file(1, "[\"/c\"]"))).isZero();
         assertThat(layout()).containsExactly("0 2", "3", "1");
 
-        assertThat(run(reassign, "--from-file", file(1, "[\"/a\",\"any\"]"))).isOne();
+        assertThat(reassign("--from-file", file(1, "[\"/a\",\"any\"]"))).isOne();
         assertThat(console.err()).contains("log_dirs of t-1 must have a path or \"any\" for each of the replicas [1]");
     }
 
