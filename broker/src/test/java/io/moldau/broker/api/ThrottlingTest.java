@@ -23,6 +23,8 @@ import io.moldau.protocol.message.FetchRequest.FetchTopic;
 import io.moldau.protocol.message.FetchResponse;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceResponse;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
@@ -33,6 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,8 +61,22 @@ class ThrottlingTest {
             () -> MetadataImage.EMPTY,
             broker.leaderQuota,
             BrokerConfig.of(Map.of()).network(),
-            scheduler.background());
+            new SlowConversions());
     private ServedHandlers served = new ServedHandlers(scheduler, new HeldProduce(), fetches);
+
+    /** A conversion that is timed takes a second. */
+    private final class SlowConversions implements Background {
+        @Override
+        public <T> void run(Callable<T> work, Loop replyTo, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+            Callable<T> slow = () -> {
+                scheduler.clock().skipAtEachReading(1_000);
+                T result = work.call();
+                scheduler.clock().skipAtEachReading(0);
+                return result;
+            };
+            scheduler.background().run(slow, replyTo, done);
+        }
+    }
 
     /** Leaves each request to the test. */
     private final class HeldProduce implements ApiHandler<ProduceRequest> {
@@ -168,6 +187,19 @@ class ThrottlingTest {
 
     private FetchResponse fetch(FetchRequest.Builder request) {
         return served.ask(request.build(), FETCH_BY_NAME, FetchResponse.class).response();
+    }
+
+    @Test
+    void theConversionForAnOldConsumerCountsAsRequestTime() {
+        served = new ServedHandlers(scheduler, broker.controllerLoop, Identity.ANONYMOUS, null, List.of(fetches));
+        served.withQuota(QuotaType.REQUEST, 1);
+        broker.lead(PartitionFixture.ZERO);
+        broker.append(PartitionFixture.ZERO, Batches.of(1, 10), 1, 0);
+        FetchRequest old = fetchFrom(0).sessionId(0).build();
+
+        assertThat(fetch(fetchFrom(0)).throttleTimeMs()).isZero();
+        assertThat(served.ask(old, 3, FetchResponse.class).response().throttleTimeMs())
+                .isEqualTo(1_000);
     }
 
     /** Another connection of the same user fetches more than the burst of a quota of 1,000 bytes per second. */

@@ -16,6 +16,7 @@ public final class SimClock implements Clock {
     private final double rate;
     private long wallOffsetMs;
     private long skippedNs;
+    private long readingNs;
 
     public SimClock(Timeline timeline) {
         this.timeline = timeline;
@@ -36,6 +37,7 @@ public final class SimClock implements Clock {
 
     @Override
     public long nanos() {
+        skippedNs += readingNs;
         return skippedNs + (long) (timeline.nowNs() * rate);
     }
 
@@ -58,6 +60,11 @@ public final class SimClock implements Clock {
     /** Moves both clocks forwards, while no timer runs earlier. */
     public void skip(long ms) {
         skippedNs += ms * 1_000_000;
+    }
+
+    /** Skips so far at each reading from now on, so that work which is timed takes time. */
+    public void skipAtEachReading(long ms) {
+        readingNs = ms * 1_000_000;
     }
 
     /** The virtual time in which this clock advances by {@code ms}. */

@@ -12,6 +12,7 @@ import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.partition.TopicMetric;
 import io.moldau.broker.quota.ReplicationQuota;
+import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.NetworkConfig;
 import io.moldau.protocol.api.ApiKey;
@@ -232,8 +233,16 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             Map<FetchTarget, ReadResult> results,
             Consumer<Map<FetchTarget, Records>> then) {
         RequestHeader header = request.header();
+        RequestQuotas quotas = request.quotas();
         conversions.run(
-                () -> DownConversion.run(results, formatOf(header.apiVersion()), header.correlationId()),
+                () -> {
+                    long started = quotas.startWork();
+                    try {
+                        return DownConversion.run(results, formatOf(header.apiVersion()), header.correlationId());
+                    } finally {
+                        quotas.endWork(started);
+                    }
+                },
                 loop,
                 (converted, failure) -> {
                     results.values().forEach(result -> result.slice().end(failure == null));
