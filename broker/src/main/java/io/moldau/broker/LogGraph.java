@@ -64,7 +64,8 @@ final class LogGraph implements Part {
                 MAX_PRODUCERS_PER_PARTITION,
                 () -> configs.broker().get().storage().producerIdExpirationMs(),
                 micros -> loop.execute(() -> flushes.record(micros)),
-                ports.heapBytes());
+                ports.heapBytes(),
+                ports.partitionLoops().size());
         this.store = new LogStore(
                 ports.disks(),
                 configs.broker().get().storage(),

@@ -172,6 +172,11 @@ public final class Log {
         return config;
     }
 
+    /** The limit on the decompressed records of one append that changes their format, in bytes. */
+    public int maxConvertedBytes() {
+        return context.services().maxConvertedBytes();
+    }
+
     /** What the configuration says about record formats. */
     public RecordFormats formats() {
         return formats;

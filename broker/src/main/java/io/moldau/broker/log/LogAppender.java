@@ -80,7 +80,9 @@ final class LogAppender {
     }
 
     private ByteBuffer convert(RecordBatch batch, byte format) {
-        try (var records = new BatchFilter(MAX_CONVERTED_BYTES)) {
+        // Records that are not compressed take the memory of their request already.
+        int maxBytes = batch.isCompressed() ? context.services().maxConvertedBytes() : MAX_CONVERTED_BYTES;
+        try (var records = new BatchFilter(maxBytes)) {
             long next = batch.baseOffset();
             for (records.open(batch); records.next(); records.keep()) {
                 if (records.offset() != next++) {

@@ -40,7 +40,7 @@ public final class Appends {
         this.leadership = leadership;
         this.onParked = onParked;
         this.metrics = ports.metrics().of(log.partition().topic());
-        this.validator = new ProduceValidator(log.config(), metrics);
+        this.validator = new ProduceValidator(log.config(), log.maxConvertedBytes(), metrics);
     }
 
     /** Applies a changed configuration. */

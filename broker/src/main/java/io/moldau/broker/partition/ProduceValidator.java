@@ -32,7 +32,7 @@ final class ProduceValidator {
     private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
     /** Limit on the decompressed messages of a message set; a larger one is refused. */
-    private static final int MAX_CONVERTED_BYTES = 64 << 20;
+    private final int maxConvertedBytes;
 
     private final BatchValidator validator;
     private final RecordBatch batch = new RecordBatch();
@@ -44,7 +44,8 @@ final class ProduceValidator {
     /** The topic's compression; null to keep the producer's. */
     private @Nullable Compression compression;
 
-    ProduceValidator(TopicConfig config, Counters<TopicMetric> metrics) {
+    ProduceValidator(TopicConfig config, int maxConvertedBytes, Counters<TopicMetric> metrics) {
+        this.maxConvertedBytes = maxConvertedBytes;
         this.metrics = metrics;
         this.formats = RecordFormats.of(config);
         this.validator = new BatchValidator(formats.verifiesCompressed());
@@ -97,7 +98,7 @@ final class ProduceValidator {
         byte format = batch.magic();
         MessageSets.Produced produced;
         try {
-            produced = MessageSets.toBatch(messages, maxBatchBytes, MAX_CONVERTED_BYTES);
+            produced = MessageSets.toBatch(messages, maxBatchBytes, maxConvertedBytes);
         } catch (InvalidBatchException e) {
             count(e.defect(), messages.remaining());
             return AppendReply.failed(e.defect().errorCode(), e.getMessage());

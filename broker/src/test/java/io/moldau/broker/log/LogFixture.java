@@ -86,7 +86,8 @@ final class LogFixture {
                 maxProducers,
                 () -> brokerConfig().storage().producerIdExpirationMs(),
                 flushMicros -> {},
-                64 << 20);
+                64 << 20,
+                1);
         var opened = new LogStore(
                 disks,
                 brokerConfig().storage(),

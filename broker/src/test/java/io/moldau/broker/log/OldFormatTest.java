@@ -248,6 +248,17 @@ class OldFormatTest {
     }
 
     @Test
+    void aLeaderConvertsNoMoreThanASixthOfItsHeap() {
+        Log log = openInFormat("0.10.2");
+        String value = "x".repeat(11 << 20);
+
+        assertThatThrownBy(() -> fixture.append(log, KeyedBatches.of(CompressionType.GZIP, 5, "a=" + value)))
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.error()).isEqualTo(ErrorCode.INVALID_RECORD));
+        assertThat(log.endOffset()).isZero();
+    }
+
+    @Test
     void aLeaderWritesTheTopicsFormatWithoutEpochs() {
         Log log = openInFormat("0.9.0");
         fixture.run(() -> log.startEpoch(4));

@@ -29,8 +29,10 @@ public final class MessageSets {
      * @param maxBytes limit on the decompressed messages
      */
     public static Produced toBatch(ByteBuffer set, int maxMessageBytes, int maxBytes) {
-        var out = new GrowingBytes(
-                RecordBatch.HEADER_SIZE + set.remaining(), Integer.MAX_VALUE - 8, BatchDefect.TOO_LARGE);
+        // A record is smaller than its message, so the buffer need not double beyond the messages' size.
+        int mostBytes = (int)
+                Math.min(Integer.MAX_VALUE - 8, (long) RecordBatch.HEADER_SIZE + Math.max(maxBytes, set.remaining()));
+        var out = new GrowingBytes(RecordBatch.HEADER_SIZE + set.remaining(), mostBytes, BatchDefect.TOO_LARGE);
         out.setSize(RecordBatch.HEADER_SIZE);
         var records = new NumberedRecords(out);
         var first = new LegacyMessage().wrap(set, set.position());

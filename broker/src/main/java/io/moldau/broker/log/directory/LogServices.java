@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
  * @param producerExpirationMs the idle time after which a producer expires; may change, and is read on any loop
  * @param flushes receives the time of each flush in microseconds; any thread may pass one
  * @param heapBytes the memory that the broker may use
+ * @param loops how many loops own logs; at least 1
  */
 public record LogServices(
         Background background,
@@ -23,4 +24,16 @@ public record LogServices(
         int maxProducers,
         LongSupplier producerExpirationMs,
         LongConsumer flushes,
-        long heapBytes) {}
+        long heapBytes,
+        int loops) {
+    private static final int MIN_CONVERTED_BYTES = 8 << 20;
+    private static final int MAX_CONVERTED_BYTES = 64 << 20;
+
+    /** A conversion holds up to three times its limit, and those of all loops may take half of the heap. */
+    private static final int HEAP_PARTS = 6;
+
+    /** The limit on the decompressed records that a leader converts from or to format 0 or 1 at a time. */
+    public int maxConvertedBytes() {
+        return (int) Math.max(MIN_CONVERTED_BYTES, Math.min(MAX_CONVERTED_BYTES, heapBytes / HEAP_PARTS / loops));
+    }
+}

@@ -212,6 +212,17 @@ class OldClientsTest {
     }
 
     @Test
+    void aConversionIsLimitedToASixthOfTheHeap() {
+        broker.lead(ZERO);
+
+        assertThat(refusal(2, Messages.of(1, "gzip", 0, "a=" + "x".repeat(11 << 20))))
+                .isEqualTo(ErrorCode.INVALID_RECORD);
+        assertThat(produce(2, Messages.of(1, "gzip", 0, "a=" + "x".repeat(10 << 20)))
+                        .baseOffset())
+                .isZero();
+    }
+
+    @Test
     void logAppendTimeReachesFormat1() {
         broker.with("message.timestamp.type", "LogAppendTime").lead(ZERO);
 

@@ -126,7 +126,8 @@ final class AuditedReplica implements Peers, ReplicaAudit.Listener {
                 100,
                 () -> HANG_MS,
                 micros -> {},
-                1 << 20);
+                1 << 20,
+                1);
         return new LogContext(PARTITION, new LogDir(disk, failure -> {}), loop, services, scheduler.clock());
     }
 

@@ -35,6 +35,9 @@ public final class NettyLoops implements AutoCloseable {
     private static final int JOB_THREADS = 2;
     private static final int JOB_QUEUE = 1_000;
 
+    /** The largest batch takes a quarter of a gibibyte while it is converted, and all may take half of the heap. */
+    private static final long HEAP_BYTES_PER_CONVERSION = 512 << 20;
+
     private final NettyLoopGroup network;
     private final NettyLoopGroup partitions;
     private final NettyLoopGroup controller;
@@ -57,7 +60,14 @@ public final class NettyLoops implements AutoCloseable {
         this.quorumThread = new BackgroundThreads("quorum-log", 1, BACKGROUND_QUEUE);
         this.resolver = new BackgroundThreads("resolver", 1, RESOLVER_QUEUE);
         this.jobThreads = BackgroundThreads.lowPriority("job", JOB_THREADS, JOB_QUEUE);
-        this.conversionThreads = new BackgroundThreads("conversion", Math.max(1, networkLoops / 2), BACKGROUND_QUEUE);
+        this.conversionThreads = new BackgroundThreads(
+                "conversion",
+                conversionThreadCount(networkLoops, Runtime.getRuntime().maxMemory()),
+                BACKGROUND_QUEUE);
+    }
+
+    static int conversionThreadCount(int networkLoops, long heapBytes) {
+        return (int) Math.max(1, Math.min(networkLoops / 2, heapBytes / HEAP_BYTES_PER_CONVERSION));
     }
 
     /** The loops that own connections, as one group for the transport. */

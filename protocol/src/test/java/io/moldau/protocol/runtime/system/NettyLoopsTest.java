@@ -167,4 +167,11 @@ class NettyLoopsTest {
             assertThat(error.get(240, TimeUnit.SECONDS)).hasMessage("disk");
         }
     }
+
+    @Test
+    void theHeapLimitsTheConversionsAtATime() {
+        assertThat(NettyLoops.conversionThreadCount(16, 256 << 20)).isOne();
+        assertThat(NettyLoops.conversionThreadCount(16, 1 << 30)).isEqualTo(2);
+        assertThat(NettyLoops.conversionThreadCount(16, 6L << 30)).isEqualTo(8);
+    }
 }
