@@ -2,6 +2,7 @@ package io.moldau.broker.api.fetch;
 
 import static io.moldau.broker.partition.PartitionFixture.ONE;
 import static io.moldau.broker.partition.PartitionFixture.ZERO;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ServedHandlers;
@@ -128,7 +129,7 @@ class OldClientsTest {
     }
 
     private static ByteBuffer bytes(PartitionData data) {
-        return ByteBuffer.wrap(ByteBufUtil.getBytes(((MemoryRecords) data.records()).buffer()));
+        return ByteBuffer.wrap(ByteBufUtil.getBytes(((MemoryRecords) requireNonNull(data.records())).buffer()));
     }
 
     @ParameterizedTest
@@ -308,11 +309,11 @@ class OldClientsTest {
                     .get(0)
                     .partitions();
             assertThat(partitions.stream()
-                            .mapToInt(data -> data.records().sizeInBytes())
+                            .mapToInt(data -> requireNonNull(data.records()).sizeInBytes())
                             .sum())
                     .isBetween(DownConversion.MAX_BYTES, DownConversion.MAX_BYTES + 2_000);
             partitions.stream()
-                    .filter(data -> data.records().sizeInBytes() > 0)
+                    .filter(data -> requireNonNull(data.records()).sizeInBytes() > 0)
                     .forEach(data -> withRecords.add(data.partitionIndex()));
         }
 
