@@ -102,7 +102,7 @@ class ApiTest {
 
         assertThat(get("/log-dirs"))
                 .isEqualTo("[{\"broker\":1,\"path\":\"/d\",\"online\":true,\"replicas\":1,\"log_bytes\":7,"
-                        + "\"disk_bytes\":null,\"disk_free_bytes\":null}]\n");
+                        + "\"disk_bytes\":null,\"disk_free_bytes\":null,\"future_replicas\":0}]\n");
     }
 
     @Test

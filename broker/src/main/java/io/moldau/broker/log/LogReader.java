@@ -275,9 +275,7 @@ final class LogReader {
         long expected = cursor.batch().nextOffset();
         try {
             return cursor.next()
-                    && (mayHaveGaps
-                            ? cursor.batch().baseOffset() >= expected
-                            : cursor.batch().baseOffset() == expected);
+                    && cursor.batch().follows(expected) && (mayHaveGaps || cursor.batch().baseOffset() <= expected);
         } catch (CorruptSegmentException e) {
             return false;
         }

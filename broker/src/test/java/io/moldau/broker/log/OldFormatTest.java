@@ -216,6 +216,24 @@ class OldFormatTest {
                 .containsExactly("1:b=1", "3:d=1", "6:a=3", "7:c", "8:e=2", "9:z=1");
     }
 
+    /** Kafka's follower does this after DeleteRecords, and after a change of leader. */
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void compressedMessagesMayBeginBeforeTheirSegmentAndOverlap(int format, String codec) throws IOException {
+        byte[] overlapping = Messages.join(Messages.of(format, codec, 0, "a=0", "b=1", "c=2"), Messages.of(format, codec, 2, "c=2", "d=3"), Messages.of(format, codec, 4, "e=4"));
+        put(1, overlapping);
+
+        Log log = open();
+
+        if (codec.equals("none")) {
+            assertThat(log.endOffset()).as("plain messages never overlap").isOne();
+        } else {
+            assertThat(disk.bytes(path(1))).isEqualTo(overlapping);
+            assertThat(Messages.read(read(log, 1))).startsWith("0:a=0", "1:b=1").endsWith("4:e=4");
+            assertThat(Messages.read(read(log, 3))).containsExactly("2:c=2", "3:d=3", "4:e=4");
+        }
+    }
+
     private Log openInFormat(String release) {
         fixture.brokerKeys.put("inter.broker.protocol.version", "2.8");
         fixture.with("message.format.version", release);

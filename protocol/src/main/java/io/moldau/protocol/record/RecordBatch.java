@@ -135,6 +135,14 @@ public final class RecordBatch {
         return legacy == null ? baseOffset() + lastOffsetDelta() : legacy.offset();
     }
 
+    /**
+     * Whether this batch may follow one that ends before {@code offset}. A compressed message of format 0 or 1 only has
+     * to end later: Kafka's followers store it whole, even if they have its first records already.
+     */
+    public boolean follows(long offset) {
+        return (legacy == null ? baseOffset() : legacy.offset()) >= offset;
+    }
+
     /** The offset after {@link #lastOffset()}, where the next batch starts. */
     public long nextOffset() {
         return lastOffset() + 1;

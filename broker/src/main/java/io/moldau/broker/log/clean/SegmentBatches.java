@@ -108,7 +108,7 @@ public final class SegmentBatches implements AutoCloseable {
         if (!batch.isCrcValid()) {
             throw damage("the checksum does not match");
         }
-        if (batch.baseOffset() <= lastOffset || batch.lastOffsetDelta() < 0) {
+        if (!batch.follows(lastOffset + 1) || batch.lastOffsetDelta() < 0) {
             throw damage(
                     "offsets " + batch.baseOffset() + " to " + batch.lastOffset() + " do not follow " + lastOffset);
         }

@@ -54,7 +54,7 @@ record LogTail(long endOffset, int leaderEpoch, long timestampMs) {
             while (cursor.next()) {
                 RecordBatch batch = cursor.batch();
                 // No checksum covers the base offset.
-                boolean fits = batch.baseOffset() >= endOffset
+                boolean fits = batch.follows(endOffset)
                         && batch.baseOffset() - baseOffset <= Integer.MAX_VALUE - batch.lastOffsetDelta();
                 if (!fits || !cursor.isCrcValid(checksum)) {
                     break;

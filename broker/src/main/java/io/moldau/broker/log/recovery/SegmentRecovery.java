@@ -155,7 +155,7 @@ public final class SegmentRecovery {
      */
     public @Nullable String defect(Segment segment, long expectedOffset, long endOffset) throws IOException {
         RecordBatch batch = cursor.batch();
-        if (batch.baseOffset() < expectedOffset) {
+        if (!batch.follows(expectedOffset)) {
             return OFFSET_USED_BEFORE;
         }
         if (segment.isBeyondIndex(batch.lastOffset())) {

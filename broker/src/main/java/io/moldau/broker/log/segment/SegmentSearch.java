@@ -72,7 +72,7 @@ final class SegmentSearch {
         long expected = segment.baseOffset();
         while (cursor.next()) {
             RecordBatch batch = cursor.batch();
-            if (batch.baseOffset() < expected) {
+            if (!batch.follows(expected)) {
                 throw damage(cursor.position(), "its offset was given out before");
             }
             expected = batch.nextOffset();
@@ -95,7 +95,7 @@ final class SegmentSearch {
         cursor.start(file, position, segment.sizeInBytes());
         try {
             return cursor.next()
-                    && cursor.batch().baseOffset() >= segment.baseOffset()
+                    && cursor.batch().follows(segment.baseOffset())
                     && cursor.batch().baseOffset() <= offset;
         } catch (CorruptSegmentException e) {
             return false;
@@ -114,7 +114,7 @@ final class SegmentSearch {
         long position = cursor.position();
         long nextOffset = batch.nextOffset();
         boolean consistent = nextOffset <= segment.endOffset()
-                && (!cursor.next() || cursor.batch().baseOffset() >= nextOffset);
+                && (!cursor.next() || cursor.batch().follows(nextOffset));
         if (!consistent) {
             throw damage(position, "its offset contradicts the one behind it");
         }

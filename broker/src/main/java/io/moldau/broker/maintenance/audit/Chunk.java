@@ -79,7 +79,7 @@ record Chunk(ByteBuffer batches, int sizeInBytes, long nextOffset, long checksum
                 && !isWrong.test(batches.batch())
                 && (mayHaveGaps || batches.batch().baseOffset() <= nextOffset)) {
             RecordBatch batch = batches.batch();
-            if ((size == 0 ? batch.lastOffset() : batch.baseOffset()) < nextOffset
+            if ((size == 0 ? batch.lastOffset() < nextOffset : !batch.follows(nextOffset))
                     || batch.lastOffset() >= wanted.end()) {
                 // The batch before this one may be the one with the wrong offset.
                 throw damagedAt(nextOffset);

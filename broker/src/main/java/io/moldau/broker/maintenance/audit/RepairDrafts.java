@@ -66,7 +66,7 @@ final class RepairDrafts {
     }
 
     private void append(RecordBatch batch) throws IOException {
-        if (batch.baseOffset() < nextOffset) {
+        if (!batch.follows(nextOffset)) {
             throw new ReadFailure(ErrorCode.KAFKA_STORAGE_ERROR, "no batch of it begins at offset " + nextOffset);
         }
         if (batch.isControl() && !transactions.isComplete()) {
