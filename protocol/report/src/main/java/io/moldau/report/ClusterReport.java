@@ -31,6 +31,11 @@ public record ClusterReport(
         SortedMap<Integer, String> versions,
         SortedMap<String, Integer> features) {
 
+    /** A report of a cluster without features. */
+    public ClusterReport(ClusterDescription cluster, PartitionHealth health, SortedMap<Integer, String> versions) {
+        this(cluster, health, versions, new TreeMap<>());
+    }
+
     /** Asks for the current state. */
     public static ClusterReport of(Admin admin) {
         ClusterDescription cluster = Futures.await(admin.cluster());
