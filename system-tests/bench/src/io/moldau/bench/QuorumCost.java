@@ -1,5 +1,10 @@
 package io.moldau.bench;
 
+import org.apache.kafka.clients.producer.RecordMetadata;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Future;
+import java.util.HashMap;
 import io.moldau.bench.ThreeBrokers.Mode;
 import io.moldau.process.CpuTime;
 import io.moldau.process.DirectConnection;
@@ -37,20 +42,27 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Measures the start of three brokers up to the first record on all three, and the failover after a kill of the
- * controller: the time until a controller answers, and until a broker names a live leader for every partition. One line
- * per figure.
+ * Measures three brokers as their partitions grow: the start, the creation of topics, the failover after a kill of the
+ * controller, of another broker and after a hang, the return of the killed broker, and memory, descriptors and idle
+ * processor time once each partition has a record. One line per figure.
  */
 final class QuorumCost {
     private static final String PARTITIONS = System.getProperty("moldau.partitions", "1,1000,10000");
     private static final int KILLS = Integer.getInteger("moldau.kills", 3);
     private static final int PARTITIONS_PER_TOPIC = 250;
-    private static final short REPLICAS = 2;
+    private static final short REPLICAS = 3;
+    private static final long IDLE_MS = 10_000;
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration SLOW_POLL = Duration.ofMillis(500);
 
     /** A broker that has just started still compiles its code. */
     private static final long SETTLE_MS = 2_000;
+
+    private enum Failure {
+        CONTROLLER_KILLED,
+        BROKER_KILLED,
+        BROKER_HANGS
+    }
 
     private final Mode mode;
     private final ThreeBrokers brokers;
@@ -90,13 +102,17 @@ final class QuorumCost {
                 start(admin, producer);
             }
             for (String wanted : PARTITIONS.split(",", -1)) {
-                while (partitions < Integer.parseInt(wanted)) {
-                    create(admin, Math.min(PARTITIONS_PER_TOPIC, Integer.parseInt(wanted) - partitions), REPLICAS);
-                }
+                grow(admin, Integer.parseInt(wanted));
                 for (int kill = 0; kill < KILLS; kill++) {
-                    settle(admin);
-                    failOver(admin);
+                    failOver(admin, Failure.CONTROLLER_KILLED);
+                    failOver(admin, Failure.BROKER_KILLED);
                 }
+                if (KILLS > 0) {
+                    failOver(admin, Failure.BROKER_HANGS);
+                }
+                settle(admin);
+                writeOnce(settings);
+                idle();
             }
         }
     }
@@ -121,6 +137,50 @@ final class QuorumCost {
                 bytes >> 20);
     }
 
+    private void grow(Admin admin, int wanted) throws Exception {
+        long startNs = System.nanoTime();
+        int before = partitions;
+        while (partitions < wanted) {
+            create(admin, Math.min(PARTITIONS_PER_TOPIC, wanted - partitions), REPLICAS);
+        }
+        print("%d more are created in %d ms", partitions - before, sinceMs(startNs));
+    }
+
+    private void writeOnce(Map<String, Object> settings) throws Exception {
+        Map<String, Object> small = new HashMap<>(settings);
+        small.put("batch.size", 128);
+        long startNs = System.nanoTime();
+        try (var producer = new KafkaProducer<>(small, new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (String topic : topics) {
+                List<Future<RecordMetadata>> sent = producer.partitionsFor(topic).stream()
+                        .map(each -> producer.send(new ProducerRecord<>(topic, each.partition(), null, new byte[1])))
+                        .toList();
+                for (Future<RecordMetadata> each : sent) {
+                    each.get();
+                }
+            }
+        }
+        print("each has a record after %d ms", sinceMs(startNs));
+    }
+
+    private void idle() throws Exception {
+        TimeUnit.MILLISECONDS.sleep(IDLE_MS);
+        for (int id : ThreeBrokers.IDS) {
+            long pid = brokers.pid(id);
+            double before = CpuTime.secondsOf(List.of(pid));
+            TimeUnit.MILLISECONDS.sleep(IDLE_MS);
+            double share = (CpuTime.secondsOf(List.of(pid)) - before) * 1e3 / IDLE_MS;
+            try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+                print("broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core", id, ResidentMemory.bytes(pid) >> 20, descriptors.count(), 100 * share);
+            }
+        }
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is in no library of this module
+    private void print(String format, Object... values) {
+        System.out.println(mode + "\t" + partitions + " partitions\t" + String.format(Locale.ROOT, format, values));
+    }
+
     /** Returns when the leaders have their logs. */
     private void create(Admin admin, int count, short replicas) throws Exception {
         String topic = "topic-" + topics.size();
@@ -136,8 +196,7 @@ final class QuorumCost {
                 .isEmpty());
     }
 
-    /** Waits until each broker leads its third of the partitions, with all replicas in sync. */
-    private void settle(Admin admin) throws Exception {
+    private void awaitInSync() {
         for (int id : ThreeBrokers.IDS) {
             await(
                     () -> {
@@ -151,6 +210,11 @@ final class QuorumCost {
                     },
                     SLOW_POLL);
         }
+    }
+
+    /** Waits until each broker leads its third of the partitions, with all replicas in sync. */
+    private void settle(Admin admin) throws Exception {
+        awaitInSync();
         try (DirectConnection connection = connect(0)) {
             await(
                     () -> {
@@ -167,20 +231,26 @@ final class QuorumCost {
         TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
     }
 
-    private void failOver(Admin admin) throws Exception {
+    private void failOver(Admin admin, Failure failure) throws Exception {
+        settle(admin);
         int quorumLeader = mode == Mode.MOLDAU_ZOOKEEPER
                 ? -1
                 : admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-        int victim = mode == Mode.KAFKA_KRAFT
+        int controller = mode == Mode.KAFKA_KRAFT
                 ? quorumLeader
                 : admin.describeCluster().controller().get().id();
+        int victim = failure == Failure.CONTROLLER_KILLED ? controller : (controller + 1) % ThreeBrokers.IDS.size();
         // Only a controller answers this; a broker forwards it.
         var request = new ListPartitionReassignmentsRequest.Builder(
                 new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         try (DirectConnection survivor = connect((victim + 1) % ThreeBrokers.IDS.size())) {
             survivor.send(request);
             long startNs = System.nanoTime();
-            brokers.kill9(victim);
+            if (failure == Failure.BROKER_HANGS) {
+                brokers.pause(victim);
+            } else {
+                brokers.kill9(victim);
+            }
             long deadMs = sinceMs(startNs);
             await(() -> survivor.send(request).errorCounts().keySet().equals(Set.of(Errors.NONE)));
             long controllerMs = sinceMs(startNs);
@@ -195,16 +265,19 @@ final class QuorumCost {
                 }
                 return waiting.isEmpty();
             });
-            System.out.printf(
-                    "%s\t%d partitions\tprocess gone after %d ms\tcontroller after %d ms\tall leaders after %d ms\t%s%n",
-                    mode,
-                    partitions,
+            print("%s\tsignalled after %d ms\tcontroller after %d ms\tall leaders after %d ms\t%s", failure,
                     deadMs,
                     controllerMs,
                     sinceMs(startNs),
                     victim == quorumLeader ? "it led the quorum" : "");
         }
+        if (failure == Failure.BROKER_HANGS) {
+            brokers.kill9(victim);
+        }
+        long startNs = System.nanoTime();
         brokers.launch(victim);
+        awaitInSync();
+        print("back in sync after %d ms", sinceMs(startNs));
     }
 
     private DirectConnection connect(int id) throws IOException {

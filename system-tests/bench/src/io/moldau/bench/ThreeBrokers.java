@@ -36,7 +36,7 @@ final class ThreeBrokers implements AutoCloseable {
 
     static final List<Integer> IDS = List.of(0, 1, 2);
     private static final List<String> JVM_OPTIONS =
-            List.of("-Xms64M", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
+            Stream.concat(Stream.of("@../config/jvm.options", "-Xms64M", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"), Stream.ofNullable(System.getProperty("moldau.broker.options"))).toList();
 
     private final Mode mode;
     private final Path directory;
@@ -133,6 +133,14 @@ final class ThreeBrokers implements AutoCloseable {
                         running.values().stream().map(JavaProcess::pid),
                         Stream.ofNullable(zooKeeper).map(ZooKeeperProcess::pid))
                 .toList();
+    }
+
+    long pid(int id) {
+        return Objects.requireNonNull(running.get(id)).pid();
+    }
+
+    void pause(int id) {
+        Objects.requireNonNull(running.get(id)).signal("STOP");
     }
 
     void kill9(int id) {
