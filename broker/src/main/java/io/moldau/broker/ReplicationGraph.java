@@ -80,8 +80,8 @@ final class ReplicationGraph implements Part {
 
     @Override
     public void addMetrics(MetricTable table) {
-        table.onTick(new ReplicaMetrics(partitions.metrics(), table)::update);
-        table.onTick(new FollowerMetrics(metrics, broker::address, table)::update);
+        ReplicaMetrics.addTo(table, partitions.metrics());
+        FollowerMetrics.addTo(table, metrics, broker::address);
     }
 
     private ControlPlane control() {

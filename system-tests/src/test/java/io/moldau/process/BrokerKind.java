@@ -62,6 +62,9 @@ public enum BrokerKind {
                 "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "-Dio.netty.tryReflectionSetAccessible=true"));
+        if (classPath.equals(ClassPaths.moldau())) {
+            options.add("-Djavax.management.builder.initial=io.moldau.server.WatchedMBeanServer");
+        }
         return JavaProcess.start(
                 host,
                 "Moldau",

@@ -5,9 +5,13 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.MetricRegistryListener;
 import com.codahale.metrics.jmx.JmxReporter;
 import io.moldau.broker.metrics.AttributesGauge;
+import io.moldau.broker.metrics.MetricName;
 import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.protocol.metrics.AttributesBean;
 import java.lang.management.ManagementFactory;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +35,17 @@ final class JmxMetrics implements AutoCloseable {
     private static final String FIRST = "kafka.server:type=KafkaServer,name=BrokerState";
 
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    private final MetricTable metrics;
     private final MetricRegistry registry;
     private final String suffix;
     private final JmxReporter reporter;
     private final ScheduledExecutorService ticks;
+    private final Runnable beforeReading = this::beforeReading;
+
+    // The gauges of single replicas that are registered. Guarded by this object.
+    private Set<MetricName> details = Set.of();
+    private long detailsVersion = -1;
+    private boolean closed;
 
     /**
      * Registers and removes the MBeans of gauges; {@link JmxReporter} handles all other metrics. Its gauges have a
@@ -77,6 +88,7 @@ final class JmxMetrics implements AutoCloseable {
     }
 
     private JmxMetrics(int brokerId, MetricTable metrics) {
+        this.metrics = metrics;
         this.registry = metrics.registry();
         this.suffix = server.isRegistered(nameOf(FIRST)) ? ",broker=" + brokerId : "";
         this.reporter = JmxReporter.forRegistry(registry)
@@ -101,18 +113,45 @@ final class JmxMetrics implements AutoCloseable {
         JmxMetrics started = new JmxMetrics(brokerId, metrics);
         started.reporter.start();
         started.registry.addListener(started.gauges);
+        WatchedMBeanServer.beforeReading(started.beforeReading);
         var unused = started.ticks.scheduleAtFixedRate(
-                () -> tick(metrics), MetricTable.TICK_SECONDS, MetricTable.TICK_SECONDS, TimeUnit.SECONDS);
+                started::tick, MetricTable.TICK_SECONDS, MetricTable.TICK_SECONDS, TimeUnit.SECONDS);
         return started;
     }
 
     /** An exception would end the schedule. */
-    private static void tick(MetricTable metrics) {
+    private void tick() {
         try {
             metrics.tick();
+            if (!WatchedMBeanServer.isUnread()) {
+                updateDetails();
+            }
         } catch (RuntimeException e) {
             LOG.error("cannot compute metrics", e);
         }
+    }
+
+    /** Only the first readers wait; from then on each tick keeps the MBeans up to date. */
+    private void beforeReading() {
+        updateDetails();
+        WatchedMBeanServer.forget(beforeReading);
+    }
+
+    private synchronized void updateDetails() {
+        long version = metrics.detailsVersion();
+        if (version == detailsVersion || closed) {
+            return;
+        }
+        detailsVersion = version;
+        Set<MetricName> gone = new HashSet<>(details);
+        Set<MetricName> current = new HashSet<>();
+        for (Named each : metrics.details()) {
+            if (current.add(each.name()) && !gone.remove(each.name())) {
+                gauges.onGaugeAdded(each.name().bean(), (Gauge<?>) each.metric());
+            }
+        }
+        gone.forEach(name -> gauges.onGaugeRemoved(name.bean()));
+        details = current;
     }
 
     private void change(String name, Change change) {
@@ -132,7 +171,10 @@ final class JmxMetrics implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
+        WatchedMBeanServer.forget(beforeReading);
+        details.forEach(name -> gauges.onGaugeRemoved(name.bean()));
         ticks.shutdownNow();
         reporter.close();
         registry.removeListener(gauges);

@@ -3,16 +3,18 @@ package io.moldau.broker.metrics;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import io.moldau.broker.inspect.snapshot.ReplicaRow;
+import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.broker.replication.FetcherMetric;
 import io.moldau.broker.replication.FetcherMetrics;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * each leader, {@code ReplicaFetcherManager} sums both up. All fetchers for one leader appear as the single thread that
  * Kafka has by default. On the metrics thread.
  */
-public final class FollowerMetrics {
+public final class FollowerMetrics implements MetricTable.Details {
 
     /** The fetch counters of one leader; a change of address creates new metrics. */
     private record Source(int leader, HostPort address, Counters<FetcherMetric> counters) {}
@@ -32,15 +34,17 @@ public final class FollowerMetrics {
     private final MetricGroup lags;
     private final MetricGroup stats;
 
-    /** The names of the metrics of followers. */
-    private final Set<MetricName> followers = new HashSet<>();
-
     /** The meters of requests; any thread reads them. */
     private final Map<Source, Meter> requests = new ConcurrentHashMap<>();
 
-    private long version;
+    /** Adds the metrics to a table, which keeps those of the leaders up to date. */
+    public static void addTo(MetricTable table, FetcherMetrics metrics, IntFunction<@Nullable HostPort> addresses) {
+        var followers = new FollowerMetrics(metrics, addresses, table);
+        table.add(followers);
+        table.onTick(followers::updateLeaders);
+    }
 
-    public FollowerMetrics(FetcherMetrics metrics, IntFunction<@Nullable HostPort> addresses, MetricTable table) {
+    private FollowerMetrics(FetcherMetrics metrics, IntFunction<@Nullable HostPort> addresses, MetricTable table) {
         this.metrics = metrics;
         this.addresses = addresses;
         this.table = table;
@@ -68,28 +72,16 @@ public final class FollowerMetrics {
                 .orElse(0);
     }
 
-    /** Adds the metrics of new followers and leaders, and removes obsolete ones. */
-    public void update() {
-        long now = metrics.version();
-        if (now != version) {
-            updateFollowers();
-            version = now;
-        }
-        updateLeaders();
+    @Override
+    public long version() {
+        return metrics.version();
     }
 
-    private void updateFollowers() {
-        Map<MetricName, TopicPartition> current = new HashMap<>();
-        metrics.followed().forEach((partition, leader) -> current.put(lagOf(partition, leader), partition));
-        Set<MetricName> gone = new HashSet<>(followers);
-        gone.removeAll(current.keySet());
-        gone.forEach(table::remove);
-        followers.removeAll(gone);
-        current.forEach((name, partition) -> {
-            if (followers.add(name)) {
-                Gauge<Long> lag = () -> lag(partition);
-                table.add(name, lag);
-            }
+    @Override
+    public void forEach(Consumer<Named> action) {
+        new TreeMap<>(metrics.followed()).forEach((partition, leader) -> {
+            Gauge<Long> lag = () -> lag(partition);
+            action.accept(new Named(lagOf(partition, leader), lag));
         });
     }
 

@@ -6,11 +6,13 @@ import com.codahale.metrics.MetricRegistry;
 import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
 import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.protocol.runtime.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -28,6 +30,7 @@ public final class MetricTable {
 
     private final Map<String, Named> byBean = new ConcurrentSkipListMap<>();
     private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+    private final List<Details> details = new CopyOnWriteArrayList<>();
     private final Supplier<BrokerSnapshot> snapshot;
     private final MetricRegistry registry = new MetricRegistry();
     private final Map<String, Ticking> ticking = new ConcurrentHashMap<>();
@@ -52,16 +55,43 @@ public final class MetricTable {
         return group("kafka.server", type);
     }
 
-    /** The metrics in the order of their MBeans' names, in which those of one family follow each other. */
+    /** Gauges of which there are some for each replica. They are made for each reader, and the table keeps none. */
+    interface Details {
+        /** Grows whenever gauges come or go. Any thread. */
+        long version();
+
+        /** Any thread. */
+        void forEach(Consumer<Named> action);
+    }
+
+    void add(Details more) {
+        details.add(more);
+    }
+
+    /** The gauges of single replicas, which are not in the {@link #registry}. */
+    public List<Named> details() {
+        List<Named> all = new ArrayList<>();
+        details.forEach(each -> each.forEach(all::add));
+        return all;
+    }
+
+    /** Grows whenever {@link #details} come or go. */
+    public long detailsVersion() {
+        return details.stream().mapToLong(Details::version).sum();
+    }
+
+    /** The metrics in the order of their MBeans' names, and then the {@link #details}. */
     public List<Named> all() {
-        return List.copyOf(byBean.values());
+        List<Named> all = new ArrayList<>(byBean.values());
+        all.addAll(details());
+        return all;
     }
 
     BrokerSnapshot snapshot() {
         return snapshot.get();
     }
 
-    /** The metrics by the names of their MBeans; only this table may change it. */
+    /** All metrics but the {@link #details}, by the names of their MBeans; only this table may change it. */
     public MetricRegistry registry() {
         return registry;
     }

@@ -2,23 +2,22 @@ package io.moldau.broker.metrics;
 
 import com.codahale.metrics.Gauge;
 import io.moldau.broker.inspect.snapshot.ReplicaRow;
+import io.moldau.broker.metrics.MetricTable.Named;
 import io.moldau.broker.partition.IsrMetric;
 import io.moldau.broker.partition.PartitionMetrics;
 import io.moldau.protocol.api.TopicPartition;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of replicas: {@code ReplicaManager} sums them up, {@code Partition} and {@code Log} describe each of
- * them. On the metrics thread.
+ * them. Any thread.
  */
-public final class ReplicaMetrics {
+public final class ReplicaMetrics implements MetricTable.Details {
 
     private record ReplicaGauge(String domain, String type, String name, Function<ReplicaRow, Number> value) {}
 
@@ -37,12 +36,12 @@ public final class ReplicaMetrics {
     private final PartitionMetrics metrics;
     private final MetricTable table;
 
-    /** The names of the metrics of each replica. */
-    private final Map<TopicPartition, List<MetricName>> replicas = new HashMap<>();
+    /** Adds the metrics to a table. */
+    public static void addTo(MetricTable table, PartitionMetrics metrics) {
+        table.add(new ReplicaMetrics(metrics, table));
+    }
 
-    private long version;
-
-    public ReplicaMetrics(PartitionMetrics metrics, MetricTable table) {
+    private ReplicaMetrics(PartitionMetrics metrics, MetricTable table) {
         this.metrics = metrics;
         this.table = table;
         MetricGroup manager = table.server("ReplicaManager");
@@ -68,40 +67,21 @@ public final class ReplicaMetrics {
                 table.snapshot().replicas().values().stream().filter(which).count();
     }
 
-    /** Adds the metrics of new replicas, and removes those of replicas that are gone. */
-    public void update() {
-        long now = metrics.version();
-        if (now == version) {
-            return;
-        }
-        // Many partitions share a hash code, and the immutable sets are slow with these.
-        Set<TopicPartition> current = new HashSet<>(metrics.replicas());
-        Set<TopicPartition> gone = new HashSet<>(replicas.keySet());
-        gone.removeAll(current);
-        gone.forEach(this::remove);
-        current.forEach(partition -> replicas.computeIfAbsent(partition, this::add));
-        version = now;
+    @Override
+    public long version() {
+        return metrics.version();
     }
 
-    private void remove(TopicPartition partition) {
-        List<MetricName> names = replicas.remove(partition);
-        if (names != null) {
-            names.forEach(table::remove);
+    @Override
+    public void forEach(Consumer<Named> action) {
+        for (TopicPartition id : new TreeSet<>(metrics.replicas())) {
+            // One list for all names of a replica, because there are many.
+            List<String> tags = List.of("topic", id.topic(), "partition", Integer.toString(id.partition()));
+            for (ReplicaGauge each : GAUGES) {
+                Gauge<Number> gauge = () -> valueOf(table.snapshot().replicas().get(id), each.value());
+                action.accept(new Named(new MetricName(each.domain(), each.type(), each.name(), tags), gauge));
+            }
         }
-    }
-
-    private List<MetricName> add(TopicPartition id) {
-        // One list for all names of a replica, because there are many.
-        List<String> tags = List.of("topic", id.topic(), "partition", Integer.toString(id.partition()));
-        return GAUGES.stream()
-                .map(each -> {
-                    MetricName name = new MetricName(each.domain(), each.type(), each.name(), tags);
-                    Gauge<Number> gauge =
-                            () -> valueOf(table.snapshot().replicas().get(id), each.value());
-                    table.add(name, gauge);
-                    return name;
-                })
-                .toList();
     }
 
     private static ReplicaGauge ofPartition(String name, Function<ReplicaRow, Number> value) {

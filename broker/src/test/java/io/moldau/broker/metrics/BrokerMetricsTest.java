@@ -40,7 +40,6 @@ import io.moldau.sim.runtime.Timeline;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -99,8 +98,8 @@ class BrokerMetricsTest {
     @BeforeEach
     void addMetrics() {
         metrics.onTick(new TopicMetrics(fixture.partitions().metrics(), metrics)::update);
-        metrics.onTick(new ReplicaMetrics(fixture.partitions().metrics(), metrics)::update);
-        metrics.onTick(new FollowerMetrics(fetching, addresses::get, metrics)::update);
+        ReplicaMetrics.addTo(metrics, fixture.partitions().metrics());
+        FollowerMetrics.addTo(metrics, fetching, addresses::get);
         metrics.onTick(new ClusterMetrics(new ControllerMetrics(), channel.metrics(), metrics)::update);
     }
 
@@ -116,7 +115,15 @@ class BrokerMetricsTest {
     }
 
     private Metric find(String name) {
-        return Objects.requireNonNull(metrics.registry().getMetrics().get(name), name);
+        return metrics.all().stream()
+                .filter(each -> each.name().bean().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(name))
+                .metric();
+    }
+
+    private List<String> names() {
+        return metrics.all().stream().map(each -> each.name().bean()).toList();
     }
 
     private Object gauge(String name) {
@@ -159,7 +166,7 @@ class BrokerMetricsTest {
         assertThat(gauge(underReplicated)).isEqualTo(0);
         fixture.stop(ZERO, 1, true);
         tick();
-        assertThat(metrics.registry().getNames()).doesNotContain(size, underReplicated);
+        assertThat(names()).doesNotContain(size, underReplicated);
         assertThat(metrics.all())
                 .extracting(each -> each.name().bean())
                 .containsExactlyElementsOf(metrics.registry().getNames());
@@ -171,13 +178,13 @@ class BrokerMetricsTest {
         String total = "kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec";
         fixture.lead(ZERO);
         tick();
-        assertThat(metrics.registry().getNames()).contains(total).doesNotContain(ofTopic);
+        assertThat(names()).contains(total).doesNotContain(ofTopic);
         append(3);
         tick();
         assertThat(meter(ofTopic).getCount()).isEqualTo(3);
         fixture.stop(ZERO, 1, true);
         tick();
-        assertThat(metrics.registry().getNames()).doesNotContain(ofTopic);
+        assertThat(names()).doesNotContain(ofTopic);
         assertThat(meter(total).getCount()).isEqualTo(3);
     }
 
@@ -204,14 +211,11 @@ class BrokerMetricsTest {
 
         addresses.put(OTHER, new HostPort("host", 9093));
         tick();
-        assertThat(metrics.registry().getNames())
-                .contains(requests.replace("9092", "9093"))
-                .doesNotContain(requests);
+        assertThat(names()).contains(requests.replace("9092", "9093")).doesNotContain(requests);
 
         fixture.follow(ZERO, TOPIC_ID, 1, BROKER, List.of(BROKER), List.of(BROKER, OTHER));
         tick();
-        assertThat(metrics.registry().getNames())
-                .noneMatch(name -> name.contains("FetcherLagMetrics") || name.contains("FetcherStats"));
+        assertThat(names()).noneMatch(name -> name.contains("FetcherLagMetrics") || name.contains("FetcherStats"));
     }
 
     @Test
@@ -247,10 +251,10 @@ class BrokerMetricsTest {
         assertThat(gauge(queue)).isEqualTo(1);
         assertThat(gauge("kafka.controller:type=ControllerChannelManager,name=TotalQueueSize"))
                 .isEqualTo(1);
-        assertThat(metrics.registry().getNames()).contains(times);
+        assertThat(names()).contains(times);
 
         fixture.controllerLoop.call(() -> channel.connect(List.of(), refused -> {}));
         tick();
-        assertThat(metrics.registry().getNames()).doesNotContain(queue, times);
+        assertThat(names()).doesNotContain(queue, times);
     }
 }
