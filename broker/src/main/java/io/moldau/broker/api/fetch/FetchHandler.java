@@ -222,7 +222,13 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         operation.start(partitions, cluster.get().topicNames()::get, request.access());
         request.loop().run(() -> {
             request.parked();
-            request.onAbandoned(() -> owner.loop().run(operation::cancel));
+            request.onAbandoned(() -> owner.loop().run(() -> {
+                if (!plan.onlyChanged()) {
+                    // Its client never learns the id, so it could neither use nor end the session.
+                    owner.sessions().close(session.id());
+                }
+                operation.cancel();
+            }));
         });
     }
 

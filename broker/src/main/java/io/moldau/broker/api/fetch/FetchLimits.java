@@ -29,6 +29,10 @@ record FetchLimits(int maxWaitMs, int minBytes, int maxBytes) {
                 Math.min(request.maxWaitMs(), MAX_WAIT_MS), Math.min(request.minBytes(), maxBytes), maxBytes);
     }
 
+    FetchLimits withoutRoom() {
+        return new FetchLimits(maxWaitMs, minBytes, 0);
+    }
+
     boolean mayWait() {
         return maxWaitMs > 0 && minBytes > 0;
     }

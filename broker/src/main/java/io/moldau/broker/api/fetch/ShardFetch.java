@@ -27,6 +27,8 @@ import java.util.Set;
  * makes the target dirty. Fetches read only the dirty targets.
  */
 final class ShardFetch {
+    /** Each slice keeps a file open until the response is sent. The other partitions are first in the next fetch. */
+    static final int MAX_SLICES = 1_000;
 
     private final PartitionShard shard;
 
@@ -78,8 +80,10 @@ final class ShardFetch {
         List<FetchTarget> inTurn = new ArrayList<>(dirty);
         inTurn.sort(Comparator.comparingLong(FetchTarget::turn));
         int bytes = bytesSoFar;
+        int slices = 0;
         for (FetchTarget target : inTurn) {
-            ReadResult result = read(target, reader, limits, bytes);
+            ReadResult result = read(target, reader, slices < MAX_SLICES ? limits : limits.withoutRoom(), bytes);
+            slices += result.hasRecords() ? 1 : 0;
             results.put(target, result);
             bytes += result.slice().sizeInBytes();
         }

@@ -11,15 +11,20 @@ import io.moldau.broker.partition.ReadRequest;
 import io.moldau.broker.partition.ReadResult;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.FetchRequest;
+import io.moldau.protocol.message.FetchRequest.FetchPartition;
+import io.moldau.protocol.message.FetchRequest.FetchTopic;
 import io.moldau.protocol.message.FetchRequest.ReplicaState;
 import io.moldau.protocol.message.FetchResponse;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.wire.WireWriter;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FetchHandlerTest {
@@ -66,6 +71,82 @@ class FetchHandlerTest {
         assertThat(fetchAsFollower(
                         Map.of("inter.broker.listener.name", "BROKERS", "control.plane.listener.name", "PLAINTEXT")))
                 .isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    private final FetchSessionCache ownSessions = new FetchSessionCache(
+            List.of(broker.controllerLoop), 10, 1 << 26, broker.scheduler.clock(), new SplittableRandom(1));
+
+    private ServedHandlers served() {
+        var handler = new FetchHandler(
+                broker.partitions(),
+                ownSessions,
+                () -> MetadataImage.EMPTY,
+                broker.leaderQuota,
+                BrokerConfig.of(Map.of()).network(),
+                broker.scheduler.background());
+        return new ServedHandlers(broker.scheduler, broker.controllerLoop, Identity.ANONYMOUS, null, List.of(handler));
+    }
+
+    private static FetchRequest firstOfSession(int partitions) {
+        return FetchRequest.builder()
+                .maxWaitMs(500)
+                .minBytes(1)
+                .sessionEpoch(0)
+                .topics(List.of(FetchTopic.builder()
+                        .topic("topic")
+                        .partitions(IntStream.range(0, partitions)
+                                .mapToObj(index -> FetchPartition.builder()
+                                        .partition(index)
+                                        .partitionMaxBytes(1_000)
+                                        .build())
+                                .toList())
+                        .build()))
+                .build();
+    }
+
+    /** A follower gives up such a fetch for each topic that is created, and each session has all its partitions. */
+    @Test
+    void aSessionEndsIfItsClientLeavesBeforeItLearnsTheId() {
+        broker.lead(PartitionFixture.ZERO);
+        ServedHandlers served = served();
+        served.ask(firstOfSession(1), 12, FetchResponse.class);
+        assertThat(ownSessions.metrics().get(FetchMetric.SESSIONS)).isOne();
+
+        served.disconnect();
+
+        assertThat(ownSessions.metrics().get(FetchMetric.SESSIONS)).isZero();
+    }
+
+    @Test
+    void aResponseKeepsALimitedNumberOfFilesOpen() {
+        int partitions = ShardFetch.MAX_SLICES + 5;
+        for (int index = 0; index < partitions; index++) {
+            var partition = new TopicPartition("topic", index);
+            broker.lead(partition);
+            broker.append(partition, Batches.of(1, 1_000), 1, 0);
+        }
+        ServedHandlers served = served();
+
+        FetchResponse first =
+                served.ask(firstOfSession(partitions), 12, FetchResponse.class).response();
+        FetchResponse second = served.ask(
+                        FetchRequest.builder()
+                                .sessionId(first.sessionId())
+                                .sessionEpoch(1)
+                                .build(),
+                        12,
+                        FetchResponse.class)
+                .response();
+
+        assertThat(withRecords(first)).hasSize(ShardFetch.MAX_SLICES).doesNotContain(partitions - 1);
+        assertThat(withRecords(second)).contains(partitions - 5, partitions - 1);
+    }
+
+    private static List<Integer> withRecords(FetchResponse response) {
+        return response.responses().get(0).partitions().stream()
+                .filter(data -> data.records().sizeInBytes() > 0)
+                .map(data -> data.partitionIndex())
+                .toList();
     }
 
     private LogSlice read() {
