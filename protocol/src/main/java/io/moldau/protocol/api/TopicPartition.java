@@ -1,7 +1,6 @@
 package io.moldau.protocol.api;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,9 +11,6 @@ import java.util.stream.Collectors;
  * Identifies a partition; ordered by topic, then partition. Its text is the name of its log directory: {@code topic-0}.
  */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
-
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     /**
      * Groups partitions as requests name them.
@@ -30,8 +26,20 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     }
 
     @Override
+    public boolean equals(Object other) {
+        return other instanceof TopicPartition that && partition == that.partition && topic.equals(that.topic);
+    }
+
+    /** With a record's own factor of 31, the partitions of topics with numbered names would share their codes. */
+    @Override
+    public int hashCode() {
+        return topic.hashCode() * 0x9E3779B1 + partition;
+    }
+
+    @Override
     public int compareTo(TopicPartition other) {
-        return ORDER.compare(this, other);
+        int byTopic = topic.compareTo(other.topic);
+        return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
     }
 
     @Override
