@@ -1,25 +1,24 @@
 package io.moldau.bench;
 
-import org.apache.kafka.clients.producer.RecordMetadata;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.Future;
-import java.util.HashMap;
 import io.moldau.bench.ThreeBrokers.Mode;
 import io.moldau.process.CpuTime;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
 import io.moldau.process.ResidentMemory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,6 +29,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
@@ -171,7 +171,9 @@ final class QuorumCost {
             TimeUnit.MILLISECONDS.sleep(IDLE_MS);
             double share = (CpuTime.secondsOf(List.of(pid)) - before) * 1e3 / IDLE_MS;
             try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
-                print("broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core", id, ResidentMemory.bytes(pid) >> 20, descriptors.count(), 100 * share);
+                print(
+                        "broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core",
+                        id, ResidentMemory.bytes(pid) >> 20, descriptors.count(), 100 * share);
             }
         }
     }
@@ -265,11 +267,9 @@ final class QuorumCost {
                 }
                 return waiting.isEmpty();
             });
-            print("%s\tsignalled after %d ms\tcontroller after %d ms\tall leaders after %d ms\t%s", failure,
-                    deadMs,
-                    controllerMs,
-                    sinceMs(startNs),
-                    victim == quorumLeader ? "it led the quorum" : "");
+            print(
+                    "%s\tsignalled after %d ms\tcontroller after %d ms\tall leaders after %d ms\t%s",
+                    failure, deadMs, controllerMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
         }
         if (failure == Failure.BROKER_HANGS) {
             brokers.kill9(victim);

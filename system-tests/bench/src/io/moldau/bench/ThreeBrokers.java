@@ -35,8 +35,10 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     static final List<Integer> IDS = List.of(0, 1, 2);
-    private static final List<String> JVM_OPTIONS =
-            Stream.concat(Stream.of("@../config/jvm.options", "-Xms64M", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"), Stream.ofNullable(System.getProperty("moldau.broker.options"))).toList();
+    private static final List<String> JVM_OPTIONS = Stream.concat(
+                    Stream.of("@../config/jvm.options", "-Xms64M", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"),
+                    Stream.ofNullable(System.getProperty("moldau.broker.options")))
+            .toList();
 
     private final Mode mode;
     private final Path directory;

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A machine with one broker: its disks, one for each log directory, its clock, and its broker process, if it runs. */
 public final class SimNode {
+    /** In one of so many runs most logs have to close their files after each use. */
+    private static final int FEW_DESCRIPTORS_EVERY = 5;
 
     static final String MIN_ISR = "2";
 
@@ -254,6 +256,9 @@ public final class SimNode {
                         .connect(host(), controllerLoop, config.zooKeeper().sessionTimeoutMs());
         store = connected;
         String bootId = world.bootId(host(), boots);
+        if (world.seed() % FEW_DESCRIPTORS_EVERY == 0) {
+            disks().forEach(disk -> disk.limitOpenLogs(1));
+        }
         BrokerPorts ports = new BrokerPorts(
                 clock,
                 started.newChance(),

@@ -189,6 +189,7 @@ public final class Log {
         state.epochs().keep(!formats.storesLegacy());
         appender.chooseJitter(changed.segments());
         compaction().configure(changed.compaction());
+        flushIfDue();
     }
 
     /** Holds retention and compaction back while the log may belong to another topic than its configuration. */
@@ -415,7 +416,7 @@ public final class Log {
     /** Closes the files that no reader uses; they are opened again when needed. */
     public void closeIdleFiles() {
         if (!context.isClosed()) {
-            state.closeIdleFiles();
+            state.files().sweep();
         }
     }
 

@@ -25,12 +25,20 @@ final class LogAppender {
     /** Limit on the records of a batch that is converted, which occupies the loop. */
     private static final int MAX_CONVERTED_BYTES = 64 << 20;
 
+    /** The longest delay of a flush that {@code flush.ms} requires. */
+    private static final long MAX_FLUSH_CHECK_MS = 1_000;
+
+    private static final long MIN_FLUSH_CHECK_MS = 10;
+
     private final LogContext context;
     private final LogState state;
     private final BatchCursor cursor;
 
     /** Shortens the age limit of the active segment: partitions that were created together do not roll together. */
     private long jitterMs;
+
+    private TopicConfig.Flush flushLimits = new TopicConfig.Flush(Long.MAX_VALUE, Long.MAX_VALUE);
+    private boolean flushCheckPending;
 
     LogAppender(LogContext context, LogState state, BatchCursor cursor) {
         this.context = context;
@@ -231,9 +239,25 @@ final class LogAppender {
 
     /** Starts a flush if the topic's limits require one. */
     void flushIfDue(TopicConfig config) {
-        state.durability()
-                .maybeFlush(
-                        state.end(), config.flush().maxRecords(), config.flush().maxAgeMs());
+        flushLimits = config.flush();
+        flushIfDue();
+    }
+
+    private void flushIfDue() {
+        state.durability().maybeFlush(state.end(), flushLimits.maxRecords(), flushLimits.maxAgeMs());
+        if (flushLimits.maxAgeMs() < Long.MAX_VALUE
+                && !flushCheckPending
+                && state.end() > state.durability().recoveryPoint()) {
+            flushCheckPending = true;
+            context.loop()
+                    .schedule(
+                            Math.max(MIN_FLUSH_CHECK_MS, Math.min(flushLimits.maxAgeMs(), MAX_FLUSH_CHECK_MS)), () -> {
+                                flushCheckPending = false;
+                                if (!context.isClosed() && context.dir().isOnline()) {
+                                    flushIfDue();
+                                }
+                            });
+        }
     }
 
     private void requireFits(int batchBytes, TopicConfig config) {

@@ -67,6 +67,7 @@ final class LogReader {
             return slice(offset, maxBytes, upperOffset, wholeFirstBatch);
         } finally {
             cursor.stop();
+            state.files().used();
         }
     }
 
@@ -363,6 +364,7 @@ final class LogReader {
             throw failureFrom(state.start(), e);
         } finally {
             cursor.stop();
+            state.files().used();
         }
     }
 

@@ -40,6 +40,7 @@ final class LogState {
     private final LogCompaction compaction;
     private final LogIntegrity integrity;
     private final BatchCursor cursor;
+    private final OpenFiles files;
 
     /** The first offset that may be read. */
     private long start;
@@ -57,6 +58,7 @@ final class LogState {
         this.context = context;
         this.cursor = cursor;
         this.segments = loaded.segments();
+        this.files = new OpenFiles(context, segments);
         this.producers = loaded.producers();
         this.start = loaded.logStartOffset();
         this.end = segments.active().endOffset();
@@ -143,6 +145,7 @@ final class LogState {
                 }
             }
             durability.appended();
+            files.used();
         } catch (IOException e) {
             throw context.dir().fail("appending to " + context.partition(), e);
         } catch (RuntimeException e) {
@@ -348,16 +351,13 @@ final class LogState {
         }
     }
 
-    void closeIdleFiles() {
-        try {
-            segments.closeIdle();
-        } catch (IOException e) {
-            context.dir().fail("closing files of " + context.partition(), e);
-        }
+    OpenFiles files() {
+        return files;
     }
 
     /** Flushes and closes everything, as a clean shutdown does, unless the directory is offline. Blocks. */
     boolean close() throws IOException {
+        files.leave();
         if (!context.dir().isOnline()) {
             abandon();
             return false;
@@ -372,6 +372,7 @@ final class LogState {
 
     /** Closes the files as they are. */
     void abandon() {
+        files.leave();
         try {
             segments.abandon();
         } catch (IOException e) {

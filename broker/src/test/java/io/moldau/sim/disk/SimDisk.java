@@ -5,6 +5,7 @@ import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.disk.DiskFullException;
+import io.moldau.broker.log.disk.OpenLogs;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
 import io.moldau.broker.log.disk.WritesLostException;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the caller orders the writes to one file, and the faults.
  */
 public final class SimDisk implements Disk {
+    private OpenLogs openLogs = OpenLogs.UNLIMITED;
 
     /** The operations that can fail. */
     public enum Operation {
@@ -307,6 +309,16 @@ public final class SimDisk implements Disk {
         List<String> paths = new ArrayList<>();
         root.collect("", paths);
         return paths;
+    }
+
+    /** Lets only so many logs keep their files open. */
+    public void limitOpenLogs(int places) {
+        openLogs = new OpenLogs(places);
+    }
+
+    @Override
+    public OpenLogs openLogs() {
+        return openLogs;
     }
 
     @Override

@@ -91,8 +91,9 @@ public final class OffsetCheckpoint {
 
     /** Sets the offset of a partition. Any thread. */
     public void set(TopicPartition partition, long offset) {
-        Long before = offsets.put(partition, offset);
+        Long before = offsets.get(partition);
         if (before == null || before != offset) {
+            offsets.put(partition, offset);
             changed.set(true);
         }
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.log.directory;
 import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.OpenLogs;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
 import java.io.IOException;
@@ -107,6 +108,11 @@ final class FollowingDisk implements Disk {
     @Override
     public DirectoryLock lock(String path) throws IOException {
         return now().lock(path);
+    }
+
+    @Override
+    public OpenLogs openLogs() {
+        return now().openLogs();
     }
 
     @Override

@@ -81,4 +81,9 @@ public interface Disk {
      * @throws DirectoryLockedException if another process, or another part of this one, has the lock
      */
     DirectoryLock lock(String path) throws IOException;
+
+    /** The limit that the logs of this disk share with all others of the process. */
+    default OpenLogs openLogs() {
+        return OpenLogs.UNLIMITED;
+    }
 }

@@ -4,6 +4,7 @@ import io.moldau.broker.log.disk.DirectoryLock;
 import io.moldau.broker.log.disk.DirectoryLockedException;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.disk.OpenLogs;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
 import java.io.IOException;
@@ -213,6 +214,11 @@ public final class FileDisk implements Disk {
             throw new DirectoryLockedException(root + " is in use by another process, which holds " + file);
         }
         return channel::close;
+    }
+
+    @Override
+    public OpenLogs openLogs() {
+        return ProcessLimits.OPEN_LOGS;
     }
 
     private FileStore store() throws IOException {

@@ -196,6 +196,15 @@ abstract class IndexFile {
         }
     }
 
+    /** Closes the file until it is used again. A mapped one is cut, as only then it is known which pages are allocated. */
+    public final void closeUntilUsed() throws IOException {
+        if (writable == null) {
+            close();
+        } else {
+            trim();
+        }
+    }
+
     private Table table() throws IOException {
         Table table = open;
         if (table == null) {

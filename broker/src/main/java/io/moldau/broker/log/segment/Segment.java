@@ -343,6 +343,13 @@ public final class Segment {
         transactions.closeIdle();
     }
 
+    /** Closes all files until they are used again; a reader keeps its own reference. */
+    public void closeUntilUsed() throws IOException {
+        file.release();
+        indexes.closeUntilUsed();
+        transactions.closeIdle();
+    }
+
     /** Closes the segment permanently, with its indexes trimmed, as a clean shutdown does. */
     public void close() throws IOException {
         seal();

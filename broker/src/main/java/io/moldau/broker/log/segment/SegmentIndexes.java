@@ -198,6 +198,12 @@ final class SegmentIndexes {
         times.closeIdle();
     }
 
+    void closeUntilUsed() throws IOException {
+        recent = null;
+        offsets.closeUntilUsed();
+        times.closeUntilUsed();
+    }
+
     void close() throws IOException {
         offsets.close();
         times.close();

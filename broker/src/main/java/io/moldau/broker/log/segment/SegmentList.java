@@ -134,6 +134,13 @@ public final class SegmentList {
         }
     }
 
+    /** Closes all files until they are used again. */
+    public void closeUntilUsed() throws IOException {
+        for (Segment segment : segments) {
+            segment.closeUntilUsed();
+        }
+    }
+
     /** Closes every segment as a clean shutdown does. */
     public void close() throws IOException {
         for (Segment segment : segments) {

@@ -59,6 +59,9 @@ public final class LogStore {
     private final List<DirectoryRun> runs = new ArrayList<>();
     private final Map<TopicPartition, Log> logs = new HashMap<>();
 
+    /** The same logs, in lists that never change; null after a change. */
+    private @Nullable Map<Loop, List<Log>> byLoop;
+
     /** The log directories that could not be opened at startup. */
     private final List<LogDir> unusable = new ArrayList<>();
 
@@ -137,7 +140,7 @@ public final class LogStore {
             missing = opening.missing();
             failureAtStart = LogDir.firstFailure(directories());
             opening.logs().forEach(log -> {
-                logs.put(log.partition(), log);
+                add(log);
                 placement.added(log.dir());
             });
             Gather.<Log, Boolean>each(
@@ -271,7 +274,7 @@ public final class LogStore {
             var context = new LogContext(partition, dir, loopOf.apply(partition), services, clock);
             creation.create(context, topicId, topicConfig, (log, error) -> {
                 if (log != null) {
-                    logs.put(partition, log);
+                    add(log);
                     dir.highWatermarks().set(partition, 0);
                     LOG.info("{} created in {}", partition, dir);
                 } else {
@@ -398,10 +401,11 @@ public final class LogStore {
             return;
         }
         logs.remove(partition);
+        byLoop = null;
         unopened.remove(partition);
         Consumer<@Nullable Throwable> deleted = error -> {
             if (log != null && error instanceof IOException) {
-                logs.put(partition, log);
+                add(log);
             }
             queues.finished(partition);
             done.accept(error);
@@ -456,7 +460,7 @@ public final class LogStore {
             Callable<Log> adoption = () -> StrayAdoption.adopt(context, stray, topicId, topicConfig);
             services.background().run(adoption, loop, (log, error) -> {
                 if (log != null) {
-                    logs.put(partition, log);
+                    add(log);
                     placement.added(dir);
                     LOG.warn("{} in {} is the log of {} again", stray, dir, partition);
                 } else if (error instanceof FileNotFoundException) {
@@ -492,9 +496,17 @@ public final class LogStore {
                 results -> done.accept(results.stream().flatMap(List::stream).toList()));
     }
 
+    private void add(Log log) {
+        logs.put(log.partition(), log);
+        byLoop = null;
+    }
+
     private Map<Loop, List<Log>> logsByLoop() {
-        return logs.values().stream()
-                .collect(Collectors.groupingBy(this::loopOf, LinkedHashMap::new, Collectors.toList()));
+        if (byLoop == null) {
+            byLoop = logs.values().stream()
+                    .collect(Collectors.groupingBy(this::loopOf, LinkedHashMap::new, Collectors.toList()));
+        }
+        return byLoop;
     }
 
     /** The loop that owns a log. */
@@ -556,6 +568,7 @@ public final class LogStore {
         };
         new StoreClosing(logs(), loop, this::loopOf, () -> forEachDirectory(end, done)).run();
         logs.clear();
+        byLoop = null;
     }
 
     private void forEachDirectory(Consumer<DirectoryRun> action, Runnable done) {

@@ -12,8 +12,6 @@ import java.util.List;
  * The periodic tasks on all logs: retention, flushes, checkpoints, and closing idle files. Owned by the store's loop.
  */
 final class PeriodicTasks {
-    /** The longest delay of a flush that {@code flush.ms} requires. */
-    private static final long MAX_FLUSH_CHECK_MS = 1000;
 
     private static final long IDLE_FILES_MS = 60_000;
 
@@ -38,7 +36,11 @@ final class PeriodicTasks {
             long nowMs = clock.wallMs();
             store.forEachLog(log -> log.deleteOldSegments(nowMs));
         });
-        every(Math.min(config.flushCheckIntervalMs(), MAX_FLUSH_CHECK_MS), () -> store.forEachLog(Log::flushIfDue));
+        // From then on a log with flush.ms has a timer of its own while it has unflushed records.
+        store.forEachLog(Log::flushIfDue);
+        if (config.flushCheckIntervalMs() < Long.MAX_VALUE) {
+            every(config.flushCheckIntervalMs(), () -> store.forEachLog(Log::flushIfDue));
+        }
         every(config.producerIdCheckIntervalMs(), () -> store.forEachLog(Log::expireProducers));
         every(IDLE_FILES_MS, () -> store.forEachLog(Log::closeIdleFiles));
         every(config.highWatermarkIntervalMs(), this::checkpoint);
