@@ -322,6 +322,8 @@ final class LogReader {
                     fromOffset, segment.offsetBoundAt(slice.position() + slice.sizeInBytes()));
         } catch (CorruptSegmentException | IOException e) {
             throw failureFrom(fromOffset, e);
+        } finally {
+            state.files().used();
         }
     }
 
