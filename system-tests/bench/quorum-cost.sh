@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures the start of three brokers and the failover of their controller with 1, 1,000 and 10,000 partitions: Moldau on a
-# quorum, Moldau on ZooKeeper, and Apache Kafka 4.3.1 in KRaft mode. Needs a build (mvn verify); takes about ten minutes.
+# Measures three brokers with 1, 1,000 and 10,000 partitions: start, creation, failovers, memory and idle cost. It runs Moldau on
+# a quorum, Moldau on ZooKeeper, and Apache Kafka 4.3.1 in KRaft mode. Needs a build (mvn verify); takes about half an hour.
 #   quorum-cost.sh [moldau_quorum|moldau_zookeeper|kafka_kraft] [-- -Dmoldau.partitions=1,1000 -Dmoldau.kills=N]
 set -euo pipefail
 source "$(dirname "$0")/common.sh"

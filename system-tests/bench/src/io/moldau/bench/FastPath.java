@@ -40,12 +40,13 @@ final class FastPath {
     /** Arguments: the parts to run (default: all). */
     public static void main(String[] args) throws Exception {
         System.out.println("| load | broker CPU s/GB | MB/s | p50 ms | p99 ms |\n|---|---|---|---|---|");
-        for (String part : args.length == 0 ? List.of("single", "replicated", "cold") : List.of(args)) {
+        for (String part : args.length == 0 ? List.of("single", "replicated", "cold", "compressed") : List.of(args)) {
             switch (part) {
                 case "single" -> warm(1);
                 case "replicated" -> warm(3);
                 case "cold" -> cold();
-                default -> throw new IllegalArgumentException(part + " is not single, replicated or cold");
+                case "compressed" -> compressed();
+                default -> throw new IllegalArgumentException(part + " is not single, replicated, cold or compressed");
             }
         }
     }
@@ -56,6 +57,25 @@ final class FastPath {
                 return cluster.produce(Workload.of(250, KIB, 16));
             }
         }));
+    }
+
+    private static void compressed() throws Exception {
+        try (var kafka = new MeasuredCluster(BrokerKind.KAFKA, 1)) {
+            for (boolean verifies : List.of(false, true)) {
+                try (var moldau = new MeasuredCluster(
+                        BrokerKind.MOLDAU,
+                        1,
+                        broker -> broker.with("moldau.log.verify.compressed", Boolean.toString(verifies)))) {
+                    FastPath bench = new FastPath(moldau, kafka);
+                    String how = verifies ? ", verified" : "";
+                    Workload load = Workload.of(300, KIB, 64);
+                    moldau.produce(load.with(Variant.LZ4_TEXT));
+                    kafka.produce(load.with(Variant.LZ4_TEXT));
+                    bench.produce("1 broker, JSON, 64 KB batches, lz4" + how, load.with(Variant.LZ4_TEXT));
+                    bench.produce("1 broker, JSON, 64 KB batches, zstd" + how, load.with(Variant.ZSTD_TEXT));
+                }
+            }
+        }
     }
 
     private static void warm(int brokers) throws Exception {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -59,12 +60,16 @@ final class MeasuredCluster implements AutoCloseable {
     private int topics;
 
     MeasuredCluster(BrokerKind kind, int brokers) {
+        this(kind, brokers, UnaryOperator.identity());
+    }
+
+    MeasuredCluster(BrokerKind kind, int brokers, UnaryOperator<BrokerProcess> settings) {
         cluster = Cluster.start("FastPath-" + kind, BrokerProcess::asInProduction);
         for (int id = 1; id <= brokers; id++) {
             pids.add(cluster.add(
                             kind,
                             id,
-                            broker -> broker.asInProduction()
+                            broker -> settings.apply(broker.asInProduction())
                                     .with("log.segment.delete.delay.ms", "100")
                                     .with("log.initial.task.delay.ms", "100")
                                     .with("min.insync.replicas", Integer.toString(Math.min(2, brokers))))
@@ -104,7 +109,10 @@ final class MeasuredCluster implements AutoCloseable {
                         .send(new ProducerRecord<>(topic, i % load.partitions(), null, new byte[1]));
             }
             producers.forEach(KafkaProducer::flush);
-            List<byte[]> values = values(load.recordBytes());
+            List<byte[]> values =
+                    load.variant() == Workload.Variant.LZ4_TEXT || load.variant() == Workload.Variant.ZSTD_TEXT
+                            ? events(load.recordBytes())
+                            : values(load.recordBytes());
             Histogram latency = new ConcurrentHistogram(3);
             return measure(
                     load.megabytes(),
@@ -123,7 +131,13 @@ final class MeasuredCluster implements AutoCloseable {
                         Map.entry("batch.size", load.batchBytes()),
                         Map.entry("buffer.memory", (load.producers() == 1 ? 32 : 4) << 20),
                         Map.entry("retry.backoff.ms", 20),
-                        Map.entry("compression.type", load.variant() == Workload.Variant.LZ4 ? "lz4" : "none")),
+                        Map.entry(
+                                "compression.type",
+                                switch (load.variant()) {
+                                    case LZ4, LZ4_TEXT -> "lz4";
+                                    case ZSTD_TEXT -> "zstd";
+                                    default -> "none";
+                                })),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
     }
@@ -139,6 +153,20 @@ final class MeasuredCluster implements AutoCloseable {
             }
         }
         return values;
+    }
+
+    private static List<byte[]> events(int bytes) {
+        SplittableRandom random = new SplittableRandom(1);
+        return Stream.generate(() -> {
+                    StringBuilder text = new StringBuilder();
+                    while (text.length() < bytes) {
+                        text.append("{\"customer\":%d,\"article\":\"A-%d\",\"quantity\":%d,\"status\":\"accepted\"},"
+                                .formatted(random.nextInt(100_000), random.nextInt(1_000), random.nextInt(10)));
+                    }
+                    return text.substring(0, bytes).getBytes(UTF_8);
+                })
+                .limit(DISTINCT_VALUES)
+                .toList();
     }
 
     private static void send(

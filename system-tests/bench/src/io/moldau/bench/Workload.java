@@ -18,6 +18,9 @@ record Workload(
     enum Variant {
         PLAIN,
         LZ4,
+        /** Values like JSON events, which the codec compresses severalfold. */
+        LZ4_TEXT,
+        ZSTD_TEXT,
         KEYED,
         FLUSHED
     }
