@@ -233,7 +233,8 @@ public final class LiveListeners implements OpenListeners {
     }
 
     private static String reason(Throwable error) {
-        return String.valueOf((error instanceof UncheckedIOException io ? io.getCause() : error).getMessage());
+        Throwable cause = error instanceof UncheckedIOException ? error.getCause() : null;
+        return String.valueOf((cause == null ? error : cause).getMessage());
     }
 
     private SocketServer server() {

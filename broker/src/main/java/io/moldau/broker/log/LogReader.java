@@ -276,7 +276,8 @@ final class LogReader {
         long expected = cursor.batch().nextOffset();
         try {
             return cursor.next()
-                    && cursor.batch().follows(expected) && (mayHaveGaps || cursor.batch().baseOffset() <= expected);
+                    && cursor.batch().follows(expected)
+                    && (mayHaveGaps || cursor.batch().baseOffset() <= expected);
         } catch (CorruptSegmentException e) {
             return false;
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.produce.ProduceHandler;
-import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.coordinator.txn.NoCoordinator;
+import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.RawClient;
 import io.moldau.broker.network.Request;

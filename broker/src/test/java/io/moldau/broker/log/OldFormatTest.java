@@ -220,7 +220,10 @@ class OldFormatTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void compressedMessagesMayBeginBeforeTheirSegmentAndOverlap(int format, String codec) throws IOException {
-        byte[] overlapping = Messages.join(Messages.of(format, codec, 0, "a=0", "b=1", "c=2"), Messages.of(format, codec, 2, "c=2", "d=3"), Messages.of(format, codec, 4, "e=4"));
+        byte[] overlapping = Messages.join(
+                Messages.of(format, codec, 0, "a=0", "b=1", "c=2"),
+                Messages.of(format, codec, 2, "c=2", "d=3"),
+                Messages.of(format, codec, 4, "e=4"));
         put(1, overlapping);
 
         Log log = open();

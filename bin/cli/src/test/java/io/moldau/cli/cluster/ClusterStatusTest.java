@@ -34,9 +34,10 @@ class ClusterStatusTest {
         console.run(c -> new ClusterStatus(c, bootstrap -> admin), "--format", "json");
 
         assertThat(console.out())
-                .isEqualTo("{\"cluster\":\"c\",\"controller\":1,\"brokers\":[{\"broker\":1,\"address\":\"here:9092\","
-                        + "\"rack\":\"-\",\"leads\":2,\"replicas\":3}],\"partitions\":3,\"under_replicated\":0,"
-                        + "\"offline\":1,\"below_min_in_sync\":0,\"versions\":{},\"features\":{\"transaction.version\":0}}\n");
+                .isEqualTo(
+                        "{\"cluster\":\"c\",\"controller\":1,\"brokers\":[{\"broker\":1,\"address\":\"here:9092\","
+                                + "\"rack\":\"-\",\"leads\":2,\"replicas\":3}],\"partitions\":3,\"under_replicated\":0,"
+                                + "\"offline\":1,\"below_min_in_sync\":0,\"versions\":{},\"features\":{\"transaction.version\":0}}\n");
     }
 
     @Test

@@ -144,7 +144,7 @@ class FetchHandlerTest {
 
     private static List<Integer> withRecords(FetchResponse response) {
         return response.responses().get(0).partitions().stream()
-                .filter(data -> data.records().sizeInBytes() > 0)
+                .filter(data -> data.records() != null && data.records().sizeInBytes() > 0)
                 .map(data -> data.partitionIndex())
                 .toList();
     }

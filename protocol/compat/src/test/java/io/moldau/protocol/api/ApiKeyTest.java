@@ -62,7 +62,11 @@ class ApiKeyTest {
     void brokersSendEachOtherWhatKafkaCallsClusterActions() {
         for (ApiKeys kafkas : ApiKeys.values()) {
             ApiKey key = ApiKey.byId(kafkas.id);
-            if (key != null && key != ApiKey.DESCRIBE_QUORUM && key != ApiKey.UPDATE_FEATURES) { // tools send these
+            // Tools send the first two, and only a broker that migrates to KRaft sends Envelope.
+            if (key != null
+                    && key != ApiKey.DESCRIBE_QUORUM
+                    && key != ApiKey.UPDATE_FEATURES
+                    && key != ApiKey.ENVELOPE) {
                 assertThat(key.isBetweenBrokers(key.lowestVersion()))
                         .as(key.apiName())
                         .isEqualTo(kafkas.clusterAction);
