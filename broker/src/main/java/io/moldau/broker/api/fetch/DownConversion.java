@@ -46,6 +46,7 @@ final class DownConversion {
      * @param messages empty with an error, and if the response has no room left
      * @param records how many records were converted; the others had the consumer's format already
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Converted(ErrorCode error, byte[] messages, int records) {
         static final Converted NOTHING = failed(ErrorCode.NONE);
 
