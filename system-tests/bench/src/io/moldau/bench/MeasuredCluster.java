@@ -3,23 +3,24 @@ package io.moldau.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.process.BrokerKind;
-import io.moldau.process.BrokerProcess;
-import io.moldau.process.Cluster;
+import io.moldau.bench.ThreeBrokers.Mode;
 import io.moldau.process.CpuTime;
 import io.moldau.process.Limits;
 import io.moldau.process.ResidentMemory;
+import io.moldau.protocol.security.TestAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -32,6 +33,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** Brokers of one kind, and what loads from kafka-clients in this process cost them. Used by one thread. */
 final class MeasuredCluster implements AutoCloseable {
@@ -39,50 +42,86 @@ final class MeasuredCluster implements AutoCloseable {
     /**
      * One run.
      *
-     * @param cpuSeconds of all brokers, compiler and collector included
+     * @param cpu of all brokers and their ZooKeeper
+     * @param clientCpuSeconds of this process
      * @param requests that the producers have sent
      * @param latencyMicros from when a record was due until its acknowledgement; empty for consumers
      */
     record Run(
             double gigabytes,
             double seconds,
-            double cpuSeconds,
+            ThreadTimes cpu,
+            double clientCpuSeconds,
             double requests,
             Histogram latencyMicros,
-            long residentBytes) {}
+            long residentBytes) {
+
+        double cpuSeconds() {
+            return cpu.seconds();
+        }
+    }
 
     /** More than fit into a batch, so that compression finds no value twice. */
     private static final int DISTINCT_VALUES = 4_096;
 
-    private final Cluster cluster;
+    private final ThreeBrokers brokers;
+    private final Map<String, Object> client = new HashMap<>();
     private final Admin admin;
-    private final List<Long> pids = new ArrayList<>();
     private int topics;
 
-    MeasuredCluster(BrokerKind kind, int brokers) {
-        this(kind, brokers, UnaryOperator.identity());
+    /**
+     * Starts the brokers, and waits until all are in the cluster.
+     *
+     * @param more settings of the brokers; with {@code security.inter.broker.protocol=SSL} all connections have TLS 1.3
+     * @param checkout see {@link ThreeBrokers}
+     */
+    MeasuredCluster(Mode mode, int count, Map<String, String> more, @Nullable Path checkout) throws IOException {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "auto.create.topics.enable", "false",
+                "log.segment.delete.delay.ms", "50",
+                "log.initial.task.delay.ms", "100",
+                "min.insync.replicas", Integer.toString(Math.min(2, count))));
+        settings.putAll(more);
+        if ("SSL".equals(more.get("security.inter.broker.protocol"))) {
+            TestAuthority authority = new TestAuthority("Benchmarks");
+            settings.putAll(authority.trust());
+            settings.putAll(TestAuthority.key(authority.issue("CN=broker")));
+            client.putAll(authority.trust());
+            client.putAll(Map.of("security.protocol", "SSL", "ssl.enabled.protocols", "TLSv1.3"));
+        }
+        brokers = new ThreeBrokers(mode, count, settings, checkout);
+        brokers.launchAll();
+        client.put("bootstrap.servers", brokers.bootstrap());
+        admin = Admin.create(client(Map.of("default.api.timeout.ms", Limits.HANG_MS, "reconnect.backoff.max.ms", 200)));
+        await(
+                "all brokers of " + mode,
+                () -> admin.describeCluster().nodes().get().size() == count);
     }
 
-    MeasuredCluster(BrokerKind kind, int brokers, UnaryOperator<BrokerProcess> settings) {
-        cluster = Cluster.start("FastPath-" + kind, BrokerProcess::asInProduction);
-        for (int id = 1; id <= brokers; id++) {
-            pids.add(cluster.add(
-                            kind,
-                            id,
-                            broker -> settings.apply(broker.asInProduction())
-                                    .with("log.segment.delete.delay.ms", "100")
-                                    .with("log.initial.task.delay.ms", "100")
-                                    .with("min.insync.replicas", Integer.toString(Math.min(2, brokers))))
-                    .pid());
-        }
-        admin = Admin.create(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "default.api.timeout.ms", Limits.HANG_MS));
+    private static void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what)
+                .atMost(Limits.HANG)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .until(condition);
+    }
+
+    /** The settings of a client of these brokers. */
+    Map<String, Object> client(Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.putAll(more);
+        return settings;
+    }
+
+    ThreeBrokers brokers() {
+        return brokers;
     }
 
     /** Creates a topic with a replica on every broker; returns its name. */
     String createTopic(int partitions, Map<String, String> settings) throws Exception {
         String topic = "load-" + topics++;
-        admin.createTopics(List.of(new NewTopic(topic, partitions, (short) pids.size()).configs(settings)))
+        admin.createTopics(List.of(
+                        new NewTopic(topic, partitions, (short) brokers.ids().size()).configs(settings)))
                 .all()
                 .get();
         return topic;
@@ -94,8 +133,21 @@ final class MeasuredCluster implements AutoCloseable {
                 load.partitions(),
                 load.variant() == Workload.Variant.FLUSHED ? Map.of("flush.messages", "1") : Map.of());
         Run run = produce(topic, load);
-        admin.deleteTopics(List.of(topic)).all().get();
+        deleteTopic(topic);
         return run;
+    }
+
+    /** Returns when the files are gone, so that no later run pays for them. */
+    void deleteTopic(String topic) throws Exception {
+        admin.deleteTopics(List.of(topic)).all().get();
+        for (int id : brokers.ids()) {
+            await("the deletion of " + topic, () -> {
+                try (Stream<Path> logs = Files.list(brokers.data(id))) {
+                    return logs.noneMatch(
+                            log -> String.valueOf(log.getFileName()).startsWith(topic + "-"));
+                }
+            });
+        }
     }
 
     Run produce(String topic, Workload load) throws IOException {
@@ -126,8 +178,7 @@ final class MeasuredCluster implements AutoCloseable {
 
     private KafkaProducer<byte[], byte[]> producer(Workload load) {
         return new KafkaProducer<>(
-                Map.ofEntries(
-                        Map.entry("bootstrap.servers", cluster.bootstrap()),
+                client(Map.ofEntries(
                         Map.entry("batch.size", load.batchBytes()),
                         Map.entry("buffer.memory", (load.producers() == 1 ? 32 : 4) << 20),
                         Map.entry("retry.backoff.ms", 20),
@@ -137,7 +188,7 @@ final class MeasuredCluster implements AutoCloseable {
                                     case LZ4, LZ4_TEXT -> "lz4";
                                     case ZSTD_TEXT -> "zstd";
                                     default -> "none";
-                                })),
+                                }))),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
     }
@@ -225,8 +276,7 @@ final class MeasuredCluster implements AutoCloseable {
 
     private void read(String topic, Workload written) {
         // To close, a consumer waits for its last fetch.
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest", "fetch.max.wait.ms", 5);
+        Map<String, Object> settings = client(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 5));
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(IntStream.range(0, written.partitions())
                     .mapToObj(partition -> new TopicPartition(topic, partition))
@@ -246,22 +296,31 @@ final class MeasuredCluster implements AutoCloseable {
 
     private Run measure(int megabytes, Histogram latency, DoubleSupplier requests, Runnable load) throws IOException {
         double requestsBefore = requests.getAsDouble();
-        double cpuBefore = CpuTime.secondsOf(pids);
+        List<Long> self = List.of(ProcessHandle.current().pid());
+        double clientBefore = CpuTime.secondsOf(self);
+        ThreadTimes before = ThreadTimes.of(brokers.pids());
         long startNs = System.nanoTime();
         load.run();
         double seconds = (System.nanoTime() - startNs) / 1e9;
-        double cpuSeconds = CpuTime.secondsOf(pids) - cpuBefore;
+        ThreadTimes cpu = ThreadTimes.of(brokers.pids()).since(before);
+        double clientSeconds = CpuTime.secondsOf(self) - clientBefore;
         long resident = 0;
-        for (long pid : pids) {
-            resident += ResidentMemory.bytes(pid);
+        for (int id : brokers.ids()) {
+            resident += ResidentMemory.bytes(brokers.pid(id));
         }
         return new Run(
-                megabytes / 1e3, seconds, cpuSeconds, requests.getAsDouble() - requestsBefore, latency, resident);
+                megabytes / 1e3,
+                seconds,
+                cpu,
+                clientSeconds,
+                requests.getAsDouble() - requestsBefore,
+                latency,
+                resident);
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         admin.close();
-        cluster.close();
+        brokers.close();
     }
 }

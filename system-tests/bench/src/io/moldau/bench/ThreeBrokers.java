@@ -12,12 +12,14 @@ import io.moldau.process.Log4j;
 import io.moldau.process.Ports;
 import io.moldau.process.ZooKeeperProcess;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,35 +27,55 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Three brokers with the same JVM options and their default timeouts, which all start at once. */
+/** Up to three brokers with the same JVM options and their default timeouts, which all start at once. */
 final class ThreeBrokers implements AutoCloseable {
     enum Mode {
         MOLDAU_QUORUM,
         MOLDAU_ZOOKEEPER,
         /** Apache Kafka 4.3.1; each process is a broker and a controller. */
-        KAFKA_KRAFT
+        KAFKA_KRAFT,
+        /** Apache Kafka 3.9.2. */
+        KAFKA_ZOOKEEPER;
+
+        boolean hasZooKeeper() {
+            return this == MOLDAU_ZOOKEEPER || this == KAFKA_ZOOKEEPER;
+        }
     }
 
     static final List<Integer> IDS = List.of(0, 1, 2);
-    private static final List<String> JVM_OPTIONS = Stream.concat(
-                    Stream.of("@../config/jvm.options", "-Xms64M", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"),
-                    Stream.ofNullable(System.getProperty("moldau.broker.options")))
-            .toList();
+
+    /** Gives all brokers the options of Kafka's start script, in place of those of Moldau's. */
+    private static final boolean HAS_KAFKAS_OPTIONS = Boolean.getBoolean("moldau.kafka.options");
 
     private final Mode mode;
+    private final List<Integer> ids;
+    private final Map<String, String> moreSettings;
+    private final @Nullable Path checkout;
     private final Path directory;
     private final List<String> addresses = freeAddresses();
     private final List<String> controllers = freeAddresses();
     private final Map<Integer, JavaProcess> running = new TreeMap<>();
     private @Nullable ZooKeeperProcess zooKeeper;
 
-    /** Formats the directories, which KRaft needs before its start. */
     ThreeBrokers(Mode mode) throws IOException {
+        this(mode, IDS.size(), Map.of(), null);
+    }
+
+    /**
+     * Formats the directories, which KRaft needs before its start.
+     *
+     * @param moreSettings of each broker; its only listener has the protocol {@code security.inter.broker.protocol}
+     * @param checkout another built checkout, whose Moldau and {@code jvm.options} run in place of these
+     */
+    ThreeBrokers(Mode mode, int count, Map<String, String> moreSettings, @Nullable Path checkout) throws IOException {
         this.mode = mode;
-        this.directory = BrokerFixture.freshDirectory("QuorumCost-" + mode);
+        this.ids = IDS.subList(0, count);
+        this.moreSettings = moreSettings;
+        this.checkout = checkout;
+        this.directory = BrokerFixture.freshDirectory("bench-" + mode + (checkout == null ? "" : "-baseline"));
         if (mode == Mode.KAFKA_KRAFT) {
             String clusterId = Uuid.randomUuid().toString();
-            for (int id : IDS) {
+            for (int id : ids) {
                 JavaProcess tool = kafka(id, "kafka.tools.StorageTool", "format", "-t", clusterId, "-c");
                 assertThat(tool.awaitExit(Limits.HANG)).as(tool::tail).isZero();
             }
@@ -66,8 +88,8 @@ final class ThreeBrokers implements AutoCloseable {
 
     /** Starts all processes, and does not wait for the brokers. */
     void launchAll() throws IOException {
-        zooKeeper = mode == Mode.MOLDAU_ZOOKEEPER ? ZooKeeperProcess.start(directory) : null;
-        for (int id : IDS) {
+        zooKeeper = mode.hasZooKeeper() ? ZooKeeperProcess.start(directory) : null;
+        for (int id : ids) {
             launch(id);
         }
     }
@@ -75,16 +97,40 @@ final class ThreeBrokers implements AutoCloseable {
     void launch(int id) throws IOException {
         running.put(
                 id,
-                mode == Mode.KAFKA_KRAFT
-                        ? kafka(id, "kafka.Kafka")
-                        : BrokerKind.MOLDAU.launch(Host.LOCAL, home(id), settings(id), JVM_OPTIONS));
+                switch (mode) {
+                    case KAFKA_KRAFT -> kafka(id, "kafka.Kafka");
+                    case KAFKA_ZOOKEEPER -> BrokerKind.KAFKA.launch(Host.LOCAL, home(id), settings(id), jvmOptions());
+                    case MOLDAU_QUORUM, MOLDAU_ZOOKEEPER ->
+                        BrokerKind.launchMoldau(Host.LOCAL, home(id), settings(id), jvmOptions(), moldau());
+                });
+    }
+
+    private String moldau() throws IOException {
+        return checkout == null
+                ? ClassPaths.moldau()
+                : Files.readString(checkout.resolve("system-tests/target/moldau.classpath"))
+                        .strip();
+    }
+
+    private List<String> jvmOptions() {
+        List<String> options = new ArrayList<>(
+                HAS_KAFKAS_OPTIONS
+                        ? List.of("-Xms1G", "-XX:InitiatingHeapOccupancyPercent=35")
+                        : List.of(
+                                "@"
+                                        + Objects.requireNonNullElse(checkout, Path.of(".."))
+                                                .resolve("config/jvm.options"),
+                                "-Xms64M"));
+        options.addAll(List.of("-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-Dmoldau.archive=use"));
+        Stream.ofNullable(System.getProperty("moldau.broker.options")).forEach(options::add);
+        return options;
     }
 
     private JavaProcess kafka(int id, String... command) throws IOException {
         return JavaProcess.start(
                 "KRaft",
                 home(id).resolve("broker.out"),
-                Stream.concat(JVM_OPTIONS.stream(), Stream.of(Log4j.warnings(home(id))))
+                Stream.concat(jvmOptions().stream(), Stream.of(Log4j.warnings(home(id))))
                         .toList(),
                 ClassPaths.kafkaTools("4.3.1"),
                 Stream.concat(Stream.of(command), Stream.of(settings(id).toString()))
@@ -92,29 +138,46 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     private Path settings(int id) throws IOException {
-        List<String> lines =
-                new ArrayList<>(List.of("log.dirs=" + home(id).resolve("data"), "auto.leader.rebalance.enable=false"));
-        String listeners = "listeners=PLAINTEXT://" + address(id);
+        Properties settings = new Properties();
+        settings.put("log.dirs", data(id).toString());
+        settings.put("auto.leader.rebalance.enable", "false");
+        String listeners =
+                moreSettings.getOrDefault("security.inter.broker.protocol", "PLAINTEXT") + "://" + address(id);
         if (mode == Mode.KAFKA_KRAFT) {
-            lines.addAll(List.of(
-                    "node.id=" + id,
-                    listeners + ",CONTROLLER://" + controllers.get(id),
-                    "process.roles=broker,controller",
-                    "controller.listener.names=CONTROLLER",
-                    "controller.quorum.voters=" + voters(controllers)));
+            settings.put("node.id", Integer.toString(id));
+            settings.put("listeners", listeners + ",CONTROLLER://" + controllers.get(id));
+            settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT");
+            settings.put("process.roles", "broker,controller");
+            settings.put("controller.listener.names", "CONTROLLER");
+            settings.put("controller.quorum.voters", voters(controllers));
         } else {
-            lines.addAll(List.of(
-                    "broker.id=" + id,
-                    listeners,
-                    zooKeeper == null
-                            ? "quorum.voters=" + voters(addresses)
-                            : "zookeeper.connect=" + zooKeeper.connect()));
+            settings.put("broker.id", Integer.toString(id));
+            settings.put("listeners", listeners);
+            if (zooKeeper == null) {
+                settings.put("quorum.voters", voters(addresses));
+            } else {
+                settings.put("zookeeper.connect", zooKeeper.connect());
+            }
         }
-        return Files.write(Files.createDirectories(home(id)).resolve("server.properties"), lines);
+        settings.putAll(moreSettings);
+        Path file = Files.createDirectories(home(id)).resolve("server.properties");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            settings.store(out, null);
+        }
+        return file;
     }
 
-    private static String voters(List<String> addresses) {
-        return IDS.stream().map(id -> id + "@" + addresses.get(id)).collect(Collectors.joining(","));
+    private String voters(List<String> addresses) {
+        return ids.stream().map(id -> id + "@" + addresses.get(id)).collect(Collectors.joining(","));
+    }
+
+    List<Integer> ids() {
+        return ids;
+    }
+
+    /** The broker's only log directory. */
+    Path data(int id) {
+        return home(id).resolve("data");
     }
 
     private Path home(int id) {
@@ -126,7 +189,7 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     String bootstrap() {
-        return String.join(",", addresses);
+        return String.join(",", addresses.subList(0, ids.size()));
     }
 
     /** Of all processes, ZooKeeper among them. */
@@ -155,8 +218,8 @@ final class ThreeBrokers implements AutoCloseable {
         if (zooKeeper != null) {
             zooKeeper.close();
         }
-        for (int id : IDS) {
-            Utils.delete(home(id).resolve("data").toFile());
+        for (int id : ids) {
+            Utils.delete(data(id).toFile());
         }
     }
 }

@@ -53,7 +53,8 @@ public enum BrokerKind {
                 List.of("kafka.Kafka", settings.toString()));
     }
 
-    static JavaProcess launchMoldau(
+    /** Starts the Moldau on a class path, which may be that of another build. */
+    public static JavaProcess launchMoldau(
             Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.addAll(List.of(
