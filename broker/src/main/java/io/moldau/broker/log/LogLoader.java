@@ -26,8 +26,10 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -49,6 +51,11 @@ import org.slf4j.LoggerFactory;
 public final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
+    /** After so many lines about recovered logs, only those with at least {@link #LARGE_LOG_BYTES} get one. */
+    private static final int MAX_SMALL_LOGS_REPORTED = 100;
+
+    private static final long LARGE_LOG_BYTES = 1 << 20;
+
     private final SegmentRecovery recovery = new SegmentRecovery();
 
     /**
@@ -57,17 +64,43 @@ public final class LogLoader {
      */
     private long verifiableBytes = 512L << 20;
 
+    /** The logs of a topic share one object. */
+    private final Map<Uuid, Uuid> topicIds = new HashMap<>();
+
+    private int recoveredLogs;
+
+    /**
+     * What a partition's directory has once its stale files are gone.
+     *
+     * @param missing see {@link StaleFiles#missing()}
+     */
+    private record Found(
+            Set<String> files,
+            List<OffsetRange> missing,
+            @Nullable Uuid topicId) {}
+
     /**
      * Creates the partition's directory with an empty log. Nothing is forced to the disk: see {@link LogDurability}.
      *
      * @param topicId zero if the controller sends none
      */
     public Log create(LogContext context, Uuid topicId, TopicConfig config) throws IOException {
-        context.disk().createDirectory(context.directory());
-        if (!topicId.equals(Uuid.ZERO)) {
-            PartitionMetadataFile.writeLazily(context.disk(), context.directory(), topicId);
+        Disk disk = context.disk();
+        String directory = context.directory();
+        boolean hasId = !topicId.equals(Uuid.ZERO);
+        if (disk.exists(directory)) {
+            disk.createDirectory(directory);
+            if (hasId) {
+                PartitionMetadataFile.writeLazily(disk, directory, topicId);
+            }
+            return open(context, config, LastShutdown.CLEAN);
         }
-        return open(context, config, LastShutdown.CLEAN);
+        disk.createDirectory(directory);
+        if (hasId) {
+            PartitionMetadataFile.createLazily(disk, directory, topicId);
+        }
+        var nothing = new Found(Set.of(), List.of(), hasId ? topicId : null);
+        return new Log(context, config, load(context, config, LastShutdown.CLEAN, nothing));
     }
 
     /**
@@ -76,21 +109,26 @@ public final class LogLoader {
      * @param lastRun how the last run on the log directory ended
      */
     public Log open(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
-        return new Log(context, config, load(context, config, lastRun));
+        var stale = new StaleFiles(context.disk(), context.directory(), recovery.cursor());
+        Set<String> files = stale.clear(trustedOffsets(context, lastRun));
+        Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? shared(readTopicId(context)) : null;
+        return new Log(context, config, load(context, config, lastRun, new Found(files, stale.missing(), topicId)));
     }
 
-    private LoadedLog load(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
-        Disk disk = context.disk();
-        String directory = context.directory();
+    private @Nullable Uuid shared(@Nullable Uuid topicId) {
+        return topicId == null ? null : topicIds.computeIfAbsent(topicId, first -> first);
+    }
+
+    private LoadedLog load(LogContext context, TopicConfig config, LastShutdown lastRun, Found found)
+            throws IOException {
         boolean clean = lastRun == LastShutdown.CLEAN;
         long recoveryPoint = context.dir().recoveryPoints().get(context.partition(), 0);
-        var stale = new StaleFiles(disk, directory, recovery.cursor());
-        Set<String> files = stale.clear(trustedOffsets(context, lastRun));
+        Set<String> files = found.files();
         var quarantine = new Quarantine(context, files);
         List<EpochStart> storedEpochs = files.contains(LeaderEpochFile.NAME) ? readEpochs(context) : List.of();
         var epochs = new LeaderEpochs(storedEpochs == null ? List.of() : storedEpochs);
         var segments = new SegmentList(loadSegments(context, config, files));
-        for (OffsetRange missing : stale.missing()) {
+        for (OffsetRange missing : found.missing()) {
             // An index may be left from another log of this name, whose segments began at other offsets.
             if (!hasRecordsFrom(segments, missing.start())) {
                 quarantine.addMissing(missing);
@@ -111,7 +149,7 @@ public final class LogLoader {
             }
             check(context, config, segments, epochs, quarantine, lastRun);
         }
-        long startOffset = startOffset(context, config, segments);
+        long startOffset = startOffset(context, config, segments, files.isEmpty());
         if (segments.active().endOffset() < knownEnd(context, lastRun)) {
             markLostWrites(context);
         }
@@ -138,7 +176,6 @@ public final class LogLoader {
         context.dir().recoveryPoints().set(context.partition(), durable);
         long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
         boolean epochsChanged = storedEpochs == null || !storedEpochs.equals(epochs.entries());
-        Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? readTopicId(context) : null;
         return new LoadedLog(
                 segments,
                 epochs,
@@ -148,7 +185,7 @@ public final class LogLoader {
                 startOffset,
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
-                topicId);
+                found.topicId());
     }
 
     /** Whether the segment that spans an offset has a batch there or later. */
@@ -261,7 +298,8 @@ public final class LogLoader {
                     context.directory(),
                     offset,
                     next == null ? offset : next,
-                    config.segments().maxIndexBytes());
+                    config.segments().maxIndexBytes(),
+                    files::contains);
             segment.transactions().check();
             if (!segment.transactions().isComplete()) {
                 LOG.warn("The aborted transactions of {} are damaged and will be collected again", segment);
@@ -328,7 +366,8 @@ public final class LogLoader {
                 rebuildIndexes(context, segment, quarantine);
             }
         }
-        if (recovered > 0) {
+        if (recovered > 0
+                && (++recoveredLogs <= MAX_SMALL_LOGS_REPORTED || segments.sizeInBytes() >= LARGE_LOG_BYTES)) {
             LOG.info(
                     "recovered {} in {}: checked {} segments from the recovery point {} on, the log ends at offset {}",
                     context.partition(),
@@ -411,7 +450,8 @@ public final class LogLoader {
     }
 
     /** The first readable offset. A log that ends below it restarts there, empty. */
-    private static long startOffset(LogContext context, TopicConfig config, SegmentList segments) throws IOException {
+    private static long startOffset(LogContext context, TopicConfig config, SegmentList segments, boolean isNew)
+            throws IOException {
         long checkpoint = context.dir().logStartOffsets().get(context.partition(), 0);
         if (segments.size() > 0) {
             if (checkpoint <= segments.active().endOffset()) {
@@ -427,12 +467,12 @@ public final class LogLoader {
                 delete(context.disk(), segment);
             }
         }
-        segments.add(Segment.create(
-                context.disk(),
-                context.directory(),
-                checkpoint,
-                config.segments().maxIndexBytes(),
-                context.clock().wallMs()));
+        int indexBytes = config.segments().maxIndexBytes();
+        long nowMs = context.clock().wallMs();
+        segments.add(
+                isNew
+                        ? Segment.createFirst(context.disk(), context.directory(), checkpoint, indexBytes, nowMs)
+                        : Segment.create(context.disk(), context.directory(), checkpoint, indexBytes, nowMs));
         return checkpoint;
     }
 

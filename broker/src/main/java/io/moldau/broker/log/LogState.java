@@ -58,7 +58,7 @@ final class LogState {
         this.context = context;
         this.cursor = cursor;
         this.segments = loaded.segments();
-        this.files = new OpenFiles(context, segments);
+        this.files = new OpenFiles(context, segments, cursor);
         this.producers = loaded.producers();
         this.start = loaded.logStartOffset();
         this.end = segments.active().endOffset();

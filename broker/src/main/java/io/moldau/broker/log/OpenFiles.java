@@ -2,6 +2,7 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.OpenLogs;
+import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.SegmentList;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class OpenFiles {
     private final LogContext context;
     private final SegmentList segments;
+    private final BatchCursor cursor;
 
     /** Null without a place. */
     private @Nullable OpenLogs place;
 
     private boolean usedSinceSweep;
 
-    OpenFiles(LogContext context, SegmentList segments) {
+    OpenFiles(LogContext context, SegmentList segments, BatchCursor cursor) {
+        this.cursor = cursor;
         this.context = context;
         this.segments = segments;
     }
@@ -30,6 +33,7 @@ final class OpenFiles {
                 place = logs;
             } else {
                 close(true);
+                cursor.release();
             }
         }
     }
@@ -40,6 +44,7 @@ final class OpenFiles {
         usedSinceSweep = false;
         close(idle);
         if (idle) {
+            cursor.release();
             leave();
         }
     }

@@ -9,8 +9,13 @@ final class CheckpointText {
 
     private CheckpointText() {}
 
+    /** The lines before the entries. */
+    static StringBuilder header(int entries) {
+        return new StringBuilder(VERSION + "\n").append(entries).append('\n');
+    }
+
     static String format(List<String> entries) {
-        var text = new StringBuilder(VERSION + "\n").append(entries.size()).append('\n');
+        StringBuilder text = header(entries.size());
         entries.forEach(entry -> text.append(entry).append('\n'));
         return text.toString();
     }

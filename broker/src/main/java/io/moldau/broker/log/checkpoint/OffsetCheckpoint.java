@@ -5,11 +5,13 @@ import io.moldau.protocol.api.TopicPartition;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +36,14 @@ public final class OffsetCheckpoint {
 
     private final Disk disk;
     private final String path;
-    private final Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Entry> offsets = new ConcurrentHashMap<>();
+
+    /** Whether entries have come or gone since {@link #sorted} was made. */
+    private final AtomicBoolean regrouped = new AtomicBoolean(true);
+
+    /** The entries in the order of the file; owned by the caller that is writing. */
+    private List<Entry> sorted = List.of();
+
     private final AtomicBoolean changed = new AtomicBoolean();
 
     /** Callers that wait for a write that begins after their call. Bounded by the threads that may block. */
@@ -42,6 +51,16 @@ public final class OffsetCheckpoint {
 
     /** Whether one of the callers is writing. */
     private final AtomicBoolean writing = new AtomicBoolean();
+
+    private static final class Entry {
+        private final TopicPartition partition;
+        private volatile long offset;
+
+        Entry(TopicPartition partition, long offset) {
+            this.partition = partition;
+            this.offset = offset;
+        }
+    }
 
     private OffsetCheckpoint(Disk disk, String path) {
         this.disk = disk;
@@ -66,49 +85,61 @@ public final class OffsetCheckpoint {
         return checkpoint;
     }
 
-    private static Map<TopicPartition, Long> parse(String path, String text) throws MalformedFileException {
-        var offsets = new TreeMap<TopicPartition, Long>();
+    private static Map<TopicPartition, Entry> parse(String path, String text) throws MalformedFileException {
+        var offsets = new HashMap<TopicPartition, Entry>();
+        String topic = "";
         for (String entry : CheckpointText.parse(path, text)) {
             String[] fields = CheckpointText.fields(path, entry, 3);
             long partition = CheckpointText.number(path, fields[1]);
             if (partition > Integer.MAX_VALUE) {
                 throw new MalformedFileException(path, "a partition number is too large");
             }
-            offsets.put(new TopicPartition(fields[0], (int) partition), CheckpointText.number(path, fields[2]));
+            topic = topic.equals(fields[0]) ? topic : fields[0]; // neighbours share the name
+            var key = new TopicPartition(topic, (int) partition);
+            offsets.put(key, new Entry(key, CheckpointText.number(path, fields[2])));
         }
         return offsets;
     }
 
     /** The offset of a partition, or {@code missing}. Any thread. */
     public long get(TopicPartition partition, long missing) {
-        return offsets.getOrDefault(partition, missing);
+        Entry entry = offsets.get(partition);
+        return entry == null ? missing : entry.offset;
     }
 
     /** A copy of the partitions that have an entry. */
     public Set<TopicPartition> partitions() {
-        return new TreeSet<>(offsets.keySet());
+        return new HashSet<>(offsets.keySet());
     }
 
     /** Sets the offset of a partition. Any thread. */
     public void set(TopicPartition partition, long offset) {
-        Long before = offsets.get(partition);
-        if (before == null || before != offset) {
-            offsets.put(partition, offset);
+        Entry entry = offsets.get(partition);
+        if (entry == null) {
+            offsets.put(partition, new Entry(partition, offset));
+            onRegrouped();
+        } else if (entry.offset != offset) {
+            entry.offset = offset;
             changed.set(true);
         }
+    }
+
+    private void onRegrouped() {
+        regrouped.set(true);
+        changed.set(true);
     }
 
     /** Removes the entry of a partition. Any thread. */
     public void remove(TopicPartition partition) {
         if (offsets.remove(partition) != null) {
-            changed.set(true);
+            onRegrouped();
         }
     }
 
     /** Removes the entries of all other partitions. Any thread. */
     public void retain(Set<TopicPartition> partitions) {
         if (offsets.keySet().retainAll(partitions)) {
-            changed.set(true);
+            onRegrouped();
         }
     }
 
@@ -154,9 +185,15 @@ public final class OffsetCheckpoint {
         if (!changed.getAndSet(false)) {
             return;
         }
-        var entries = new ArrayList<String>();
-        new TreeMap<>(offsets)
-                .forEach((key, offset) -> entries.add(key.topic() + " " + key.partition() + " " + offset));
-        WholeFile.replaceText(disk, path, CheckpointText.format(entries));
+        if (regrouped.getAndSet(false)) {
+            sorted = new ArrayList<>(offsets.values());
+            sorted.sort(Comparator.comparing(entry -> entry.partition));
+        }
+        StringBuilder text = CheckpointText.header(sorted.size());
+        for (Entry entry : sorted) {
+            text.append(entry.partition.topic()).append(' ').append(entry.partition.partition());
+            text.append(' ').append(entry.offset).append('\n');
+        }
+        WholeFile.replaceText(disk, path, text.toString());
     }
 }

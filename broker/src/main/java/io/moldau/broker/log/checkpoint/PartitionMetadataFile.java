@@ -51,6 +51,14 @@ public final class PartitionMetadataFile {
         WholeFile.replaceTextLazily(disk, directory + "/" + NAME, text(topicId));
     }
 
+    /**
+     * Like {@link #writeLazily}, in a directory that the caller has just created. A kill must not leave an empty file:
+     * Kafka would take the log directory offline.
+     */
+    public static void createLazily(Disk disk, String directory, Uuid topicId) throws IOException {
+        WholeFile.createTextLazily(disk, directory + "/" + NAME, text(topicId));
+    }
+
     /** Forces the file's content, if there is a file, but not its name. Blocks. */
     public static void force(Disk disk, String directory) throws IOException {
         try (DiskFile file = disk.open(directory + "/" + NAME, Access.READ)) {

@@ -38,7 +38,8 @@ public final class WholeFile {
 
     /** The content of a text file. */
     public static String readText(Disk disk, String path) throws IOException, MalformedFileException {
-        return UTF_8.decode(read(disk, path)).toString();
+        ByteBuffer content = read(disk, path);
+        return new String(content.array(), 0, content.limit(), UTF_8);
     }
 
     /** Replaces a text file; durable on return. */
@@ -54,10 +55,20 @@ public final class WholeFile {
         disk.rename(path + TEMPORARY, path);
     }
 
+    /** Like {@link #replaceTextLazily}, in a directory that the caller has just created. */
+    static void createTextLazily(Disk disk, String path, String content) throws IOException {
+        write(disk, path + TEMPORARY, content, false);
+        disk.rename(path + TEMPORARY, path);
+    }
+
     private static void writeTemporary(Disk disk, String path, String content, boolean durable) throws IOException {
         disk.delete(path + TEMPORARY);
-        try (DiskFile file = disk.open(path + TEMPORARY, Access.WRITE)) {
-            file.write(UTF_8.encode(content), 0);
+        write(disk, path + TEMPORARY, content, durable);
+    }
+
+    private static void write(Disk disk, String path, String content, boolean durable) throws IOException {
+        try (DiskFile file = disk.open(path, Access.WRITE)) {
+            file.write(ByteBuffer.wrap(content.getBytes(UTF_8)), 0);
             if (durable) {
                 file.force();
             }

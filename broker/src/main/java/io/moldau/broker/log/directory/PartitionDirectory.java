@@ -35,8 +35,10 @@ public final class PartitionDirectory {
             return null;
         }
         String topic = name.substring(0, dash);
-        if (!topic.chars().allMatch(PartitionDirectory::isTopicChar)) {
-            return null;
+        for (int i = 0; i < dash; i++) {
+            if (!isTopicChar(name.charAt(i))) {
+                return null;
+            }
         }
         try {
             int partition = Integer.parseInt(name.substring(dash + 1));
@@ -53,7 +55,7 @@ public final class PartitionDirectory {
 
     /** Whether this is the name of a partition directory that is marked for deletion. */
     public static boolean isDeleted(String name) {
-        return DELETED.matcher(name).matches();
+        return name.endsWith(DELETED_SUFFIX) && DELETED.matcher(name).matches();
     }
 
     /** The name of a directory that is marked for deletion: unique, and never that of a partition in use. */

@@ -7,21 +7,24 @@ import io.moldau.broker.log.disk.DiskFile;
 import io.moldau.broker.log.disk.OpenLogs;
 import io.moldau.broker.log.disk.Table;
 import io.moldau.broker.log.disk.WritableTable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A log directory of the file system. */
@@ -96,8 +99,15 @@ public final class FileDisk implements Disk {
 
     @Override
     public List<String> list(String directory) throws IOException {
-        try (Stream<Path> entries = Files.list(resolve(directory))) {
-            return entries.map(entry -> entry.getFileName().toString()).toList();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(directory))) {
+            List<String> names = new ArrayList<>();
+            for (Path entry : entries) {
+                String path = entry.toString();
+                names.add(path.substring(path.lastIndexOf(File.separatorChar) + 1));
+            }
+            return names;
+        } catch (DirectoryIteratorException e) {
+            throw DiskErrors.translate(directory, e.getCause());
         } catch (IOException e) {
             throw DiskErrors.translate(directory, e);
         }
@@ -249,6 +259,9 @@ public final class FileDisk implements Disk {
     }
 
     private Path resolve(String path) {
+        if (!path.startsWith("/") && !path.startsWith(".") && !path.contains("/.")) {
+            return root.resolve(path);
+        }
         Path resolved = root.resolve(path).normalize();
         if (!resolved.startsWith(root)) {
             throw new IllegalArgumentException(path + " leaves the log directory " + root);

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 abstract class IndexFile {
     final long baseOffset;
     private final Disk disk;
-    private final String path;
+
+    /** The path in two parts, because the files of a segment share the first. */
+    private final String stem;
+
+    private final String suffix;
     private final int entryBytes;
     private final long capacityBytes;
     private int entries;
@@ -32,18 +36,27 @@ abstract class IndexFile {
     private @Nullable WritableTable writable;
 
     /** @param maxBytes the size of an active file, rounded down to whole entries */
-    IndexFile(Disk disk, String path, long baseOffset, int entryBytes, long maxBytes) {
+    IndexFile(Disk disk, String stem, String suffix, long baseOffset, int entryBytes, long maxBytes) {
         this.disk = disk;
-        this.path = path;
+        this.stem = stem;
+        this.suffix = suffix;
         this.baseOffset = baseOffset;
         this.entryBytes = entryBytes;
         this.capacityBytes = maxBytes / entryBytes * entryBytes;
     }
 
-    /** Takes over the file of an existing segment, sealed and unchecked. A missing file counts as empty. */
-    final void load() throws IOException {
-        exists = disk.exists(path);
-        entries = exists ? (int) (disk.size(path) / entryBytes) : 0;
+    private String path() {
+        return stem + suffix;
+    }
+
+    /**
+     * Takes over the file of an existing segment, sealed and unchecked. A missing file counts as empty.
+     *
+     * @param mayExist false if the caller knows that there is no file
+     */
+    public final void load(boolean mayExist) throws IOException {
+        exists = mayExist && disk.exists(path());
+        entries = exists ? (int) (disk.size(path()) / entryBytes) : 0;
         sealed = true;
     }
 
@@ -54,7 +67,7 @@ abstract class IndexFile {
     /** Creates the file with its full capacity if there is none, without mapping it. */
     public final void create() throws IOException {
         if (!exists) {
-            disk.openTable(path, capacityBytes).close();
+            disk.openTable(path(), capacityBytes).close();
             exists = true;
         }
     }
@@ -105,10 +118,11 @@ abstract class IndexFile {
     public final void reserve(int count) throws IOException {
         if (writable == null) {
             if (sealed) {
-                throw new IllegalStateException(path + " is sealed");
+                throw new IllegalStateException(path() + " is sealed");
             }
-            close();
-            writable = disk.openTable(path, capacityBytes);
+            // A table takes the whole length of its file for allocated, also the hole that create() has left.
+            trim();
+            writable = disk.openTable(path(), capacityBytes);
             exists = true;
             open = writable;
         }
@@ -135,7 +149,7 @@ abstract class IndexFile {
     /** Appends an entry to a file that is not mapped, and does not map it. */
     final void write(ByteBuffer entry) throws IOException {
         close();
-        try (DiskFile file = disk.open(path, Access.WRITE)) {
+        try (DiskFile file = disk.open(path(), Access.WRITE)) {
             file.write(entry, (long) entries * entryBytes);
         }
         exists = true;
@@ -144,7 +158,7 @@ abstract class IndexFile {
 
     private WritableTable reserved() {
         if (writable == null) {
-            throw new IllegalStateException("no room reserved in " + path);
+            throw new IllegalStateException("no room reserved in " + path());
         }
         return writable;
     }
@@ -183,7 +197,7 @@ abstract class IndexFile {
         }
         close();
         if (exists) {
-            try (DiskFile file = disk.open(path, Access.WRITE)) {
+            try (DiskFile file = disk.open(path(), Access.WRITE)) {
                 file.truncate(sizeBytes);
             }
         }
@@ -208,7 +222,7 @@ abstract class IndexFile {
     private Table table() throws IOException {
         Table table = open;
         if (table == null) {
-            table = disk.openTable(path);
+            table = disk.openTable(path());
             open = table;
         }
         return table;

@@ -12,20 +12,15 @@ public final class OffsetIndex extends IndexFile {
     private static final int ENTRY_BYTES = 8;
     private static final int POSITION_AT = 4;
 
-    private OffsetIndex(Disk disk, String path, long baseOffset, long maxBytes) {
-        super(disk, path, baseOffset, ENTRY_BYTES, maxBytes);
-    }
-
-    /** The index of a new segment, which gets its file with {@link #create}. An old file of that name is deleted. */
-    public static OffsetIndex fresh(Disk disk, String path, long baseOffset, long maxBytes) throws IOException {
-        disk.delete(path);
-        return new OffsetIndex(disk, path, baseOffset, maxBytes);
+    /** An empty index whose path is {@code stem + suffix}. It gets its file with {@link #create}; there must be none. */
+    public OffsetIndex(Disk disk, String stem, String suffix, long baseOffset, long maxBytes) {
+        super(disk, stem, suffix, baseOffset, ENTRY_BYTES, maxBytes);
     }
 
     /** The index of an existing segment, unchecked. A missing file counts as empty. */
     public static OffsetIndex load(Disk disk, String path, long baseOffset, long maxBytes) throws IOException {
-        var index = new OffsetIndex(disk, path, baseOffset, maxBytes);
-        index.load();
+        var index = new OffsetIndex(disk, path, "", baseOffset, maxBytes);
+        index.load(true);
         return index;
     }
 

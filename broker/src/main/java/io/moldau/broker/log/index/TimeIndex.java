@@ -13,20 +13,15 @@ public final class TimeIndex extends IndexFile {
     public static final int ENTRY_BYTES = 12;
     private static final int OFFSET_AT = 8;
 
-    private TimeIndex(Disk disk, String path, long baseOffset, long maxBytes) {
-        super(disk, path, baseOffset, ENTRY_BYTES, maxBytes);
-    }
-
-    /** The index of a new segment, which gets its file with {@link #create}. An old file of that name is deleted. */
-    public static TimeIndex fresh(Disk disk, String path, long baseOffset, long maxBytes) throws IOException {
-        disk.delete(path);
-        return new TimeIndex(disk, path, baseOffset, maxBytes);
+    /** An empty index whose path is {@code stem + suffix}. It gets its file with {@link #create}; there must be none. */
+    public TimeIndex(Disk disk, String stem, String suffix, long baseOffset, long maxBytes) {
+        super(disk, stem, suffix, baseOffset, ENTRY_BYTES, maxBytes);
     }
 
     /** The index of an existing segment, unchecked. A missing file counts as empty. */
     public static TimeIndex load(Disk disk, String path, long baseOffset, long maxBytes) throws IOException {
-        var index = new TimeIndex(disk, path, baseOffset, maxBytes);
-        index.load();
+        var index = new TimeIndex(disk, path, "", baseOffset, maxBytes);
+        index.load(true);
         return index;
     }
 

@@ -81,9 +81,12 @@ public final class SegmentRecovery {
         long appendedMs = segment.lastAppendMs();
         segment.startOver();
         segment.transactions().markIncomplete();
-        segment.start(cursor, 0, fileBytes);
         gapPosition = -1;
         foundGap = false;
+        if (fileBytes == 0) {
+            return null;
+        }
+        segment.start(cursor, 0, fileBytes);
         try {
             while (cursor.next()) {
                 String reason = defect(segment, segment.endOffset(), endOffset);

@@ -27,7 +27,7 @@ public final class BatchCursor {
     private final RecordBatch batch = new RecordBatch();
     private final int windowBytes;
 
-    /** Allocated by the first read: the cursor of an idle log never reads. */
+    /** Grows with the walks up to {@link #windowBytes}: each log has a cursor, and many logs are idle or small. */
     private ByteBuffer window = NO_WINDOW;
 
     private @Nullable DiskFile file;
@@ -60,6 +60,13 @@ public final class BatchCursor {
             // It may have a large buffer of its own.
             batch.wrap(NO_WINDOW, 0);
         }
+    }
+
+    /** Ends the walk, and frees the window until the next one. */
+    public void release() {
+        stop();
+        window = NO_WINDOW;
+        batch.wrap(NO_WINDOW, 0);
     }
 
     /**
@@ -150,7 +157,7 @@ public final class BatchCursor {
 
     /** The current batch, whole in its buffer if it fits into the window. */
     public RecordBatch wholeBatch() throws IOException {
-        if (!isWhole(batch) && sizeInBytes() <= window.capacity()) {
+        if (!isWhole(batch) && sizeInBytes() <= windowBytes) {
             fill(position);
             batch.wrapStored(window, 0);
         }
@@ -214,9 +221,6 @@ public final class BatchCursor {
     }
 
     private int windowIndex(long at) throws IOException {
-        if (window.capacity() == 0) {
-            window = ByteBuffer.allocate(windowBytes).limit(0);
-        }
         if (at < windowStart || Math.min(at + RecordBatch.HEADER_SIZE, endPosition) > windowStart + window.limit()) {
             fill(at);
         }
@@ -224,8 +228,11 @@ public final class BatchCursor {
     }
 
     private void fill(long at) throws IOException {
-        window.clear();
-        window.limit((int) Math.min(window.capacity(), endPosition - at));
+        int bytes = (int) Math.min(windowBytes, endPosition - at);
+        if (bytes > window.capacity()) {
+            window = ByteBuffer.allocate(Math.min(windowBytes, Math.max(bytes, 2 * window.capacity())));
+        }
+        window.clear().limit(bytes);
         int count = file().read(window, at);
         window.flip();
         windowStart = at;

@@ -13,19 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LazyFile {
     private final Disk disk;
-    private final String path;
+    private final String stem;
+    private final String suffix;
     private final Supplier<Access> access;
     private @Nullable SharedFile open;
 
     /** @param access how to open the file, evaluated each time */
-    LazyFile(Disk disk, String path, Supplier<Access> access) {
+    LazyFile(Disk disk, String stem, String suffix, Supplier<Access> access) {
         this.disk = disk;
-        this.path = path;
+        this.stem = stem;
+        this.suffix = suffix;
         this.access = access;
     }
 
     String path() {
-        return path;
+        return stem + suffix;
     }
 
     /** The open file, valid until the next {@link #release}. */
@@ -42,7 +44,7 @@ final class LazyFile {
     SharedFile shared() throws IOException {
         SharedFile shared = open;
         if (shared == null) {
-            shared = new SharedFile(disk.open(path, access.get()));
+            shared = new SharedFile(disk.open(path(), access.get()));
             open = shared;
         }
         return shared;

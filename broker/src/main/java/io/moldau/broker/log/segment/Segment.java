@@ -7,6 +7,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class Segment {
     private Segment(
             Disk disk,
             String directory,
+            String stem,
             long baseOffset,
             SegmentIndexes indexes,
             TransactionIndex transactions,
@@ -51,10 +53,7 @@ public final class Segment {
         this.indexes = indexes;
         this.transactions = transactions;
         this.age = new SegmentAge(createdMs);
-        this.file = new LazyFile(
-                disk,
-                SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG),
-                () -> indexes.isSealed() ? Access.READ : Access.WRITE);
+        this.file = new LazyFile(disk, stem, SegmentFiles.LOG, () -> indexes.isSealed() ? Access.READ : Access.WRITE);
         this.search = new SegmentSearch(this, file, indexes);
         this.endOffset = baseOffset;
     }
@@ -62,10 +61,19 @@ public final class Segment {
     /** Creates an empty, active segment. Existing files with the same name are overwritten. */
     public static Segment create(Disk disk, String directory, long baseOffset, int indexMaxBytes, long nowMs)
             throws IOException {
-        disk.delete(SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG));
-        var indexes = SegmentIndexes.fresh(disk, directory, baseOffset, "", indexMaxBytes);
-        var transactions = TransactionIndex.fresh(disk, directory, baseOffset, "");
-        var segment = new Segment(disk, directory, baseOffset, indexes, transactions, nowMs);
+        for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
+            disk.delete(SegmentFiles.path(directory, baseOffset, suffix));
+        }
+        return createFirst(disk, directory, baseOffset, indexMaxBytes, nowMs);
+    }
+
+    /** Like {@link #create}, in a directory that has no file of any segment. */
+    public static Segment createFirst(Disk disk, String directory, long baseOffset, int indexMaxBytes, long nowMs)
+            throws IOException {
+        String stem = SegmentFiles.stem(directory, baseOffset);
+        var indexes = SegmentIndexes.fresh(disk, stem, baseOffset, "", indexMaxBytes);
+        var transactions = TransactionIndex.fresh(disk, stem, baseOffset, "");
+        var segment = new Segment(disk, directory, stem, baseOffset, indexes, transactions, nowMs);
         segment.file();
         return segment;
     }
@@ -77,10 +85,23 @@ public final class Segment {
      */
     public static Segment load(Disk disk, String directory, long baseOffset, long endOffset, int indexMaxBytes)
             throws IOException {
-        String path = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG);
-        var indexes = SegmentIndexes.load(disk, directory, baseOffset, indexMaxBytes);
-        var transactions = TransactionIndex.load(disk, directory, baseOffset);
-        var segment = new Segment(disk, directory, baseOffset, indexes, transactions, disk.lastModifiedMs(path));
+        return load(disk, directory, baseOffset, endOffset, indexMaxBytes, name -> true);
+    }
+
+    /**
+     * The same for a caller that has listed the directory.
+     *
+     * @param isListed whether the directory has a file of this name
+     */
+    public static Segment load(
+            Disk disk, String directory, long baseOffset, long endOffset, int indexMaxBytes, Predicate<String> isListed)
+            throws IOException {
+        String stem = SegmentFiles.stem(directory, baseOffset);
+        String path = stem + SegmentFiles.LOG;
+        Predicate<String> mayExist = suffix -> isListed.test(SegmentFiles.name(baseOffset, suffix));
+        var indexes = SegmentIndexes.load(disk, stem, baseOffset, indexMaxBytes, mayExist);
+        var transactions = TransactionIndex.load(disk, stem, baseOffset, mayExist.test(SegmentFiles.TXN_INDEX));
+        var segment = new Segment(disk, directory, stem, baseOffset, indexes, transactions, disk.lastModifiedMs(path));
         segment.sizeInBytes = Math.toIntExact(disk.size(path));
         segment.endOffset = endOffset;
         return segment;
@@ -160,6 +181,11 @@ public final class Segment {
     public long maxTimestamp(BatchCursor cursor) throws IOException {
         search.findMaxTimestamp(cursor);
         return indexes.maxTimestamp();
+    }
+
+    /** Like {@link #maxTimestamp}, but reads no file: {@link Long#MAX_VALUE} if it would have to. */
+    public long knownMaxTimestamp() {
+        return indexes.isMaxTimestampKnown() ? indexes.maxTimestamp() : Long.MAX_VALUE;
     }
 
     /**

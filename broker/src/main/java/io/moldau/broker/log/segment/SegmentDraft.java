@@ -75,14 +75,15 @@ public final class SegmentDraft {
         }
         String logPath = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG + SegmentFiles.CLEANED);
         disk.delete(logPath);
-        var indexes = SegmentIndexes.fresh(disk, directory, baseOffset, SegmentFiles.CLEANED, maxIndexBytes);
+        String stem = SegmentFiles.stem(directory, baseOffset);
+        var indexes = SegmentIndexes.fresh(disk, stem, baseOffset, SegmentFiles.CLEANED, maxIndexBytes);
         return new SegmentDraft(
                 disk,
                 directory,
                 baseOffset,
                 indexIntervalBytes,
                 indexes,
-                TransactionIndex.fresh(disk, directory, baseOffset, SegmentFiles.CLEANED),
+                TransactionIndex.fresh(disk, stem, baseOffset, SegmentFiles.CLEANED),
                 disk.open(logPath, Access.WRITE),
                 bufferBytes);
     }

@@ -38,6 +38,11 @@ public final class SegmentFiles {
         return directory + "/" + name(baseOffset, suffix);
     }
 
+    /** The path of a segment's files without their suffixes. */
+    static String stem(String directory, long baseOffset) {
+        return path(directory, baseOffset, "");
+    }
+
     /** The plain name of a segment's file. */
     public static String name(long baseOffset, String suffix) {
         String digits = Long.toString(baseOffset);

@@ -6,6 +6,7 @@ import io.moldau.broker.log.index.TimeIndex;
 import io.moldau.protocol.record.LegacyMessage;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The offset index and the time index of a segment, and the state needed to append to them. Owned by the segment. */
@@ -36,28 +37,30 @@ final class SegmentIndexes {
     }
 
     /**
-     * Empty indexes for a new segment, without files yet.
+     * Empty indexes for a new segment, which has no files yet.
      *
+     * @param stem see {@link SegmentFiles#stem}
      * @param stage follows the suffixes in the names of the files; empty unless they belong to a draft
      */
-    static SegmentIndexes fresh(Disk disk, String directory, long baseOffset, String stage, int maxBytes)
-            throws IOException {
-        String offsetPath = SegmentFiles.path(directory, baseOffset, SegmentFiles.OFFSET_INDEX + stage);
-        String timePath = SegmentFiles.path(directory, baseOffset, SegmentFiles.TIME_INDEX + stage);
+    static SegmentIndexes fresh(Disk disk, String stem, long baseOffset, String stage, int maxBytes) {
         return new SegmentIndexes(
-                OffsetIndex.fresh(disk, offsetPath, baseOffset, maxBytes),
-                TimeIndex.fresh(disk, timePath, baseOffset, maxBytes),
+                new OffsetIndex(disk, stem, SegmentFiles.OFFSET_INDEX.concat(stage), baseOffset, maxBytes),
+                new TimeIndex(disk, stem, SegmentFiles.TIME_INDEX.concat(stage), baseOffset, maxBytes),
                 false);
     }
 
-    /** The indexes of an existing segment, sealed and unchecked. */
-    static SegmentIndexes load(Disk disk, String directory, long baseOffset, int maxBytes) throws IOException {
-        String offsetPath = SegmentFiles.path(directory, baseOffset, SegmentFiles.OFFSET_INDEX);
-        String timePath = SegmentFiles.path(directory, baseOffset, SegmentFiles.TIME_INDEX);
-        return new SegmentIndexes(
-                OffsetIndex.load(disk, offsetPath, baseOffset, maxBytes),
-                TimeIndex.load(disk, timePath, baseOffset, maxBytes),
-                true);
+    /**
+     * The indexes of an existing segment, sealed and unchecked.
+     *
+     * @param mayExist whether there may be a file with a suffix
+     */
+    static SegmentIndexes load(Disk disk, String stem, long baseOffset, int maxBytes, Predicate<String> mayExist)
+            throws IOException {
+        var offsets = new OffsetIndex(disk, stem, SegmentFiles.OFFSET_INDEX, baseOffset, maxBytes);
+        var times = new TimeIndex(disk, stem, SegmentFiles.TIME_INDEX, baseOffset, maxBytes);
+        offsets.load(mayExist.test(SegmentFiles.OFFSET_INDEX));
+        times.load(mayExist.test(SegmentFiles.TIME_INDEX));
+        return new SegmentIndexes(offsets, times, true);
     }
 
     OffsetIndex offsets() {

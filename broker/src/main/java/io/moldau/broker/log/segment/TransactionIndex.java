@@ -37,29 +37,30 @@ public final class TransactionIndex {
 
     private int rewrites;
 
-    private TransactionIndex(Disk disk, String path, long baseOffset) {
+    /** False if there is no file for certain. */
+    private boolean mayExist;
+
+    private TransactionIndex(Disk disk, String stem, String suffix, long baseOffset) {
         this.disk = disk;
-        this.file = new LazyFile(disk, path, () -> Access.WRITE);
+        this.file = new LazyFile(disk, stem, suffix, () -> Access.WRITE);
         this.baseOffset = baseOffset;
     }
 
     /**
-     * The index of a new segment. An old file of its name is deleted.
+     * The index of a new segment, which has no files yet.
      *
      * @param stage follows the suffix in the name of the file; empty unless it belongs to a draft
      */
-    static TransactionIndex fresh(Disk disk, String directory, long baseOffset, String stage) throws IOException {
-        String path = SegmentFiles.path(directory, baseOffset, SegmentFiles.TXN_INDEX + stage);
-        disk.delete(path);
-        return new TransactionIndex(disk, path, baseOffset);
+    static TransactionIndex fresh(Disk disk, String stem, long baseOffset, String stage) {
+        return new TransactionIndex(disk, stem, SegmentFiles.TXN_INDEX.concat(stage), baseOffset);
     }
 
     /** The index of an existing segment, unchecked. A missing file counts as empty. */
-    static TransactionIndex load(Disk disk, String directory, long baseOffset) throws IOException {
-        String path = SegmentFiles.path(directory, baseOffset, SegmentFiles.TXN_INDEX);
-        var index = new TransactionIndex(disk, path, baseOffset);
-        if (disk.exists(path)) {
-            long size = disk.size(path);
+    static TransactionIndex load(Disk disk, String stem, long baseOffset, boolean mayExist) throws IOException {
+        var index = new TransactionIndex(disk, stem, SegmentFiles.TXN_INDEX, baseOffset);
+        index.mayExist = mayExist && disk.exists(index.file.path());
+        if (index.mayExist) {
+            long size = disk.size(index.file.path());
             index.entries = (int) (size / ENTRY_BYTES);
             index.complete = size % ENTRY_BYTES == 0;
         }
@@ -103,7 +104,10 @@ public final class TransactionIndex {
     /** Removes all entries. The caller then appends one for each aborted transaction again. */
     public void startOver() throws IOException {
         close();
-        disk.delete(file.path());
+        if (mayExist) {
+            disk.delete(file.path());
+            mayExist = false;
+        }
         entries = 0;
         rewrites++;
         unforced = false;
@@ -119,6 +123,7 @@ public final class TransactionIndex {
                 .putLong(transaction.lastOffset())
                 .putLong(transaction.lastStableOffset())
                 .flip();
+        mayExist = true;
         file.file().write(entry, (long) entries * ENTRY_BYTES);
         entries++;
         unforced = true;

@@ -14,8 +14,11 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.protocol.api.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +112,7 @@ final class DirectoryRun {
     /** Deletes the partition directories marked for deletion, and returns the others. */
     private static List<TopicPartition> clear(LogDir dir, List<String> names) throws IOException {
         var partitions = new ArrayList<TopicPartition>();
+        Map<String, String> topics = new HashMap<>(); // so that the partitions of a topic share its name
         noteVanishedLogs(dir, names);
         for (String name : names) {
             if (!dir.disk().isDirectory(name)) {
@@ -119,7 +123,8 @@ final class DirectoryRun {
                 LOG.info("Deleting {} in {}, left by an earlier run", name, dir);
                 deleteTree(dir.disk(), name);
             } else if (partition != null) {
-                partitions.add(partition);
+                partitions.add(new TopicPartition(
+                        topics.computeIfAbsent(partition.topic(), first -> first), partition.partition()));
             } else if (name.endsWith("-stray")) {
                 LOG.warn("{} in {} is a log that was set aside: see moldau log strays", name, dir);
             } else if (!name.startsWith(METADATA_PREFIX) && PartitionDirectory.parseFuture(name) == null) {
@@ -150,7 +155,7 @@ final class DirectoryRun {
                     "{} logs have vanished from {}, such as {}: the replicas of this broker may lack records",
                     vanished.size(),
                     dir,
-                    vanished.iterator().next());
+                    Collections.min(vanished));
             dir.markLostWrites();
         }
     }

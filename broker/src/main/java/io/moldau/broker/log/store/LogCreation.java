@@ -3,6 +3,7 @@ package io.moldau.broker.log.store;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogLoader;
 import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.directory.LogDir;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
@@ -10,10 +11,15 @@ import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the files of new logs in the background. Requests that arrive meanwhile share a task, so a thousand
@@ -21,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * loop; the queue is bounded by the replicas that the controller assigns to this broker.
  */
 final class LogCreation {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCreation.class);
     private static final int MAX_TASKS = 2;
     private static final int MAX_LOGS_PER_TASK = 100;
 
@@ -68,6 +75,7 @@ final class LogCreation {
             background.run(() -> create(batch), loop, (outcomes, error) -> {
                 tasks--;
                 if (outcomes != null) {
+                    announce(outcomes);
                     outcomes.forEach(Outcome::report);
                 } else {
                     batch.forEach(request -> request.done().accept(null, error));
@@ -75,6 +83,18 @@ final class LogCreation {
                 startTasks();
             });
         }
+    }
+
+    private static void announce(List<Outcome> outcomes) {
+        Map<LogDir, StringJoiner> created = new LinkedHashMap<>();
+        for (Outcome outcome : outcomes) {
+            LogContext context = outcome.request().context();
+            if (outcome.log() != null) {
+                created.computeIfAbsent(context.dir(), dir -> new StringJoiner(", "))
+                        .add(context.directory());
+            }
+        }
+        created.forEach((dir, names) -> LOG.info("{} created in {}", names.toString(), dir));
     }
 
     private static List<Outcome> create(List<Request> batch) {

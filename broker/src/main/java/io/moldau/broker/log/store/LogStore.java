@@ -276,7 +276,6 @@ public final class LogStore {
                 if (log != null) {
                     add(log);
                     dir.highWatermarks().set(partition, 0);
-                    LOG.info("{} created in {}", partition, dir);
                 } else {
                     placement.removed(dir);
                 }

@@ -19,7 +19,6 @@ import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreOpening {
     private static final Logger LOG = LoggerFactory.getLogger(StoreOpening.class);
+    private static final int MAX_LOGS_PER_TASK = 100;
+    private static final long MAX_TASK_MS = 50;
 
     private final List<Disk> disks;
     private final int threadsPerDirectory;
@@ -113,6 +115,12 @@ final class StoreOpening {
         return missing;
     }
 
+    /** The log, or the error. */
+    private record Opened(
+            TopicPartition partition,
+            @Nullable Log log,
+            @Nullable Throwable error) {}
+
     private record Claimed(List<DirectoryRun> runs, List<LogDir> unusable, MissingDirectories missing) {}
 
     void run(String bootId, BiConsumer<@Nullable StoreReport, @Nullable Throwable> done) {
@@ -129,7 +137,7 @@ final class StoreOpening {
                     0, runs.stream().mapToInt(run -> run.partitions().size()).sum()));
             Job job = startJob();
             for (DirectoryRun run : runs) {
-                var waiting = new ArrayDeque<>(run.partitions());
+                var waiting = new ConcurrentLinkedQueue<>(run.partitions());
                 for (int thread = 0; thread < threadsPerDirectory; thread++) {
                     openNext(run, waiting, new LogLoader(), () -> {
                         endJob(job);
@@ -227,28 +235,53 @@ final class StoreOpening {
     }
 
     private void openNext(DirectoryRun run, Queue<TopicPartition> waiting, LogLoader loader, Runnable done) {
-        TopicPartition partition = waiting.poll();
-        if (partition == null || !run.dir().isOnline()) {
+        if (waiting.isEmpty() || !run.dir().isOnline()) {
             busyLoaders--;
             if (busyLoaders == 0) {
                 done.run();
             }
             return;
         }
-        services.background().run(() -> open(run, partition, loader), loop, (log, error) -> {
-            if (log != null) {
-                register(log);
-            } else if (error instanceof IOException e) {
-                run.dir().fail("opening " + partition, e);
+        services.background().run(() -> openSome(run, waiting, loader), loop, (opened, error) -> {
+            if (opened == null) {
+                run.dir().fail("opening its logs", new IOException(error));
             } else {
-                LOG.error("{} in {} cannot be opened", partition, run.dir(), error);
-                unopened.put(partition, run.dir());
-                run.dir().noteUnopenedLog();
+                opened.forEach(each -> onOpened(run, each));
+                advanceTo(new OpeningProgress(progress.opened() + opened.size(), progress.logs()));
+                Objects.requireNonNull(attempts.get(run)).advanceBy(opened.size());
             }
-            advanceTo(new OpeningProgress(progress.opened() + 1, progress.logs()));
-            Objects.requireNonNull(attempts.get(run)).advanceBy(1);
             openNext(run, waiting, loader, done);
         });
+    }
+
+    /** Small logs share a task, because a change of threads would take longer than their opening. */
+    private List<Opened> openSome(DirectoryRun run, Queue<TopicPartition> waiting, LogLoader loader) {
+        List<Opened> opened = new ArrayList<>();
+        long endMs = clock.monotonicMs() + MAX_TASK_MS;
+        for (TopicPartition next = waiting.poll(); next != null; next = waiting.poll()) {
+            try {
+                opened.add(new Opened(next, open(run, next, loader), null));
+            } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
+                opened.add(new Opened(next, null, e));
+                break;
+            }
+            if (opened.size() == MAX_LOGS_PER_TASK || clock.monotonicMs() >= endMs) {
+                break;
+            }
+        }
+        return opened;
+    }
+
+    private void onOpened(DirectoryRun run, Opened opened) {
+        if (opened.log() != null) {
+            register(opened.log());
+        } else if (opened.error() instanceof IOException e) {
+            run.dir().fail("opening " + opened.partition(), e);
+        } else {
+            LOG.error("{} in {} cannot be opened", opened.partition(), run.dir(), opened.error());
+            unopened.put(opened.partition(), run.dir());
+            run.dir().noteUnopenedLog();
+        }
     }
 
     private void advanceTo(OpeningProgress next) {

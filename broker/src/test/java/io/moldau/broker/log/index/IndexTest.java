@@ -13,7 +13,7 @@ class IndexTest {
     private final SimDisk disk = new SimDisk("memory");
 
     private OffsetIndex offsets(int entries, long maxBytes) throws IOException {
-        OffsetIndex index = OffsetIndex.fresh(disk, "o.index", 100, maxBytes);
+        OffsetIndex index = new OffsetIndex(disk, "o", ".index", 100, maxBytes);
         for (int i = 1; i <= entries; i++) {
             index.reserve(1);
             index.maybeAppend(100 + i * 10, i * 1000);
@@ -22,7 +22,7 @@ class IndexTest {
     }
 
     private TimeIndex times(int entries, long maxBytes) throws IOException {
-        TimeIndex index = TimeIndex.fresh(disk, "t.timeindex", 100, maxBytes);
+        TimeIndex index = new TimeIndex(disk, "t", ".timeindex", 100, maxBytes);
         for (int i = 1; i <= entries; i++) {
             index.reserve(1);
             index.maybeAppend(5000 + i * 10, 100 + i);
