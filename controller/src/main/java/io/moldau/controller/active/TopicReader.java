@@ -79,7 +79,7 @@ final class TopicReader {
         List<String> paths = new ArrayList<>();
         partitions.forEach(
                 (name, numbers) -> numbers.forEach(partition -> paths.add(StorePaths.partitionState(name, partition))));
-        BulkRead.nodes(store, paths, andThen(states -> {
+        store.readAll(paths, andThen(states -> {
             List<StoredTopic> found = new ArrayList<>(topicNodes.size());
             topicNodes.forEach((name, node) -> decode(name, node, states).ifPresent(found::add));
             done.accept(Outcome.done(found));

@@ -12,6 +12,7 @@ import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -146,6 +147,11 @@ public final class MigratingStore implements MetadataStore {
     @Override
     public void read(String path, Runnable watch, Consumer<Outcome<Optional<StoredNode>>> done) {
         send(done, (state, answer) -> delegate().read(path, inSession(watch), answer));
+    }
+
+    @Override
+    public void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        send(done, (state, answer) -> delegate().readAll(paths, answer));
     }
 
     @Override

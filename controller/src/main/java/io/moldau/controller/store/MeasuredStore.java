@@ -2,6 +2,7 @@ package io.moldau.controller.store;
 
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -42,6 +43,11 @@ public final class MeasuredStore implements MetadataStore {
     @Override
     public void read(String path, Runnable watch, Consumer<Outcome<Optional<StoredNode>>> done) {
         store.read(path, watch, measured(done));
+    }
+
+    @Override
+    public void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        store.readAll(paths, measured(done));
     }
 
     @Override

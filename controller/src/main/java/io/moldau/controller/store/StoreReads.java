@@ -1,6 +1,7 @@
 package io.moldau.controller.store;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -32,6 +33,14 @@ public interface StoreReads {
     /** Lists a node's children without watching them. */
     default void children(String path, Consumer<Outcome<List<String>>> done) {
         children(path, NO_WATCH, done);
+    }
+
+    /**
+     * Reads any number of small nodes without watching them, in as few requests as the store allows. The result leaves out
+     * those that do not exist; any other error fails all of it.
+     */
+    default void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        BulkRead.nodes(this, paths, done);
     }
 
     /** Whether this process holds a copy of the tree, so that any number of reads in flight cost one round trip. */

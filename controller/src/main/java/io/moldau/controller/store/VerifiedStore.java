@@ -243,6 +243,11 @@ public final class VerifiedStore implements MetadataStore {
     }
 
     @Override
+    public void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        send(answer -> store.readAll(paths, answer), done);
+    }
+
+    @Override
     public void children(String path, Runnable watch, Consumer<Outcome<List<String>>> done) {
         send(answer -> store.children(path, watch, answer), done);
     }

@@ -10,7 +10,9 @@ import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.message.quorum.Command;
 import io.moldau.protocol.message.quorum.QuorumMessage;
 import io.moldau.protocol.wire.Uuid;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,17 @@ final class RaftMetadataStore implements MetadataStore {
             done.accept(Outcome.done(state.tree().read(path)));
         };
         submit(new SessionRequests.Read(answer, error -> done.accept(Outcome.refused(error, "read " + path))));
+    }
+
+    @Override
+    public void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        Runnable answer = () -> {
+            Map<String, StoredNode> found = new HashMap<>();
+            paths.forEach(path -> state.tree().read(path).ifPresent(node -> found.put(path, node)));
+            done.accept(Outcome.done(found));
+        };
+        submit(new SessionRequests.Read(
+                answer, error -> done.accept(Outcome.refused(error, "read " + paths.size() + " nodes"))));
     }
 
     @Override

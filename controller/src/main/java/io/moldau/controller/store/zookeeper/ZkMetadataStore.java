@@ -1,5 +1,6 @@
 package io.moldau.controller.store.zookeeper;
 
+import io.moldau.controller.store.BulkRead;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.OpResult;
 import io.moldau.controller.store.Outcome;
@@ -11,6 +12,7 @@ import io.moldau.protocol.runtime.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,9 @@ public final class ZkMetadataStore implements MetadataStore {
 
     /** Whether the ensemble has carried out a transaction of this store. */
     private volatile boolean hasTransactions;
+
+    /** Whether to read many nodes with one request. On the loop. */
+    private boolean readsMany;
 
     /**
      * @param sessionTimeoutMs ZooKeeper ends the session when it receives nothing from this broker for this long
@@ -125,18 +130,20 @@ public final class ZkMetadataStore implements MetadataStore {
         client.start();
     }
 
-    /** Asks only an ensemble that answers no transaction, so that the start takes no longer. TLS came with 3.5. */
+    /** Asks later, so that the start takes no longer. A port with TLS, which came with 3.5, does not tell. */
     private void checkReleaseLater(Consumer<SessionEvent> listener) {
-        if (hasTransactions || ensemble.usesTls()) {
-            return;
-        }
         CompletableFuture.delayedExecutor(RELEASE_CHECK_MS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
-                    if (!hasTransactions && client.getState() == CuratorFrameworkState.STARTED) {
-                        ZkRelease.problem(address)
-                                .ifPresent(problem ->
-                                        loop.execute(() -> listener.accept(new SessionEvent.TooOld(problem))));
+                    if (client.getState() != CuratorFrameworkState.STARTED) {
+                        return;
                     }
+                    ZkRelease release = ensemble.usesTls() ? ZkRelease.UNKNOWN : ZkRelease.of(address);
+                    loop.execute(() -> {
+                        readsMany = release.mayReadMany();
+                        if (!hasTransactions) {
+                            release.problem().ifPresent(problem -> listener.accept(new SessionEvent.TooOld(problem)));
+                        }
+                    });
                 });
     }
 
@@ -189,6 +196,20 @@ public final class ZkMetadataStore implements MetadataStore {
                         .usingWatcher(watcher(watch))
                         .inBackground(onLoop(onExists))
                         .forPath(rooted(path)));
+    }
+
+    @Override
+    public void readAll(List<String> paths, Consumer<Outcome<Map<String, StoredNode>>> done) {
+        ZkClient connection = current;
+        if (!readsMany || connection == null || paths.isEmpty()) {
+            BulkRead.nodes(this, paths, done);
+            return;
+        }
+        ZkMultiRead.read(connection.handle(), address.chroot(), paths, loop, outcome -> {
+            // The server may be too old after all, or its answer too large.
+            readsMany &= outcome.isDone();
+            done.accept(outcome);
+        });
     }
 
     @Override
@@ -299,8 +320,10 @@ public final class ZkMetadataStore implements MetadataStore {
     }
 
     private static StoredNode node(CuratorEvent event) {
-        Stat stat = event.getStat();
-        byte[] data = event.getData();
+        return node(event.getData(), event.getStat());
+    }
+
+    static StoredNode node(byte @Nullable [] data, Stat stat) {
         return new StoredNode(
                 data == null ? StoreOp.NO_DATA : data,
                 stat.getVersion(),
