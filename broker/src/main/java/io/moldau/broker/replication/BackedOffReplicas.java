@@ -6,6 +6,7 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.Backoff;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -23,6 +24,9 @@ final class BackedOffReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(BackedOffReplicas.class);
     private static final long FIRST_BACKOFF_MS = 20;
 
+    /** The backoff has reached its limit by then. */
+    private static final int MAX_FAILURES = 16;
+
     /** Errors that are normal while LeaderAndIsr requests are on their way to the leader or to this broker. */
     private static final Set<ErrorCode> EXPECTED = EnumSet.of(
             ErrorCode.FENCED_LEADER_EPOCH,
@@ -35,13 +39,16 @@ final class BackedOffReplicas {
     private final Clock clock;
     private final Loop loop;
     private final Backoff backoff;
-    private final Consumer<FetchedReplica> onRetry;
+    private final Consumer<Set<FetchedReplica>> onRetry;
 
-    /** The end of each replica's wait, on the monotonic clock. */
-    private final Map<FetchedReplica, Long> retryAtMs = new HashMap<>();
+    /** The waits by the number of failures. Thousands of replicas fail together, and share a timer and their next request. */
+    private final Map<Integer, Wait> waits = new HashMap<>();
 
-    /** @param onRetry receives each replica whose wait is over */
-    BackedOffReplicas(int leader, FetcherPorts ports, Loop loop, Consumer<FetchedReplica> onRetry) {
+    /** @param untilMs on the monotonic clock */
+    private record Wait(long untilMs, Set<FetchedReplica> replicas) {}
+
+    /** @param onRetry receives the replicas whose wait is over */
+    BackedOffReplicas(int leader, FetcherPorts ports, Loop loop, Consumer<Set<FetchedReplica>> onRetry) {
         this.leader = leader;
         this.clock = ports.clock();
         this.loop = loop;
@@ -62,26 +69,36 @@ final class BackedOffReplicas {
     }
 
     void add(FetchedReplica replica) {
-        long delayMs = backoff.delayMs(replica.recordFailure());
-        retryAtMs.put(replica, clock.monotonicMs() + delayMs);
+        waits.computeIfAbsent(Math.min(replica.recordFailure(), MAX_FAILURES), this::begin)
+                .replicas()
+                .add(replica);
+    }
+
+    private Wait begin(int failures) {
+        long delayMs = backoff.delayMs(failures);
+        Wait wait = new Wait(clock.monotonicMs() + delayMs, new LinkedHashSet<>());
         loop.schedule(delayMs, () -> {
-            if (retryAtMs.remove(replica) != null) {
-                onRetry.accept(replica);
+            waits.remove(failures);
+            if (!wait.replicas().isEmpty()) {
+                onRetry.accept(wait.replicas());
             }
         });
+        return wait;
     }
 
     /** Does nothing if the replica does not wait here. */
     void remove(FetchedReplica replica) {
-        retryAtMs.remove(replica);
+        for (Wait wait : waits.values()) {
+            wait.replicas().remove(replica);
+        }
     }
 
     /** How long until the first wait ends, {@code limitMs} at most. */
     int nextRetryWithinMs(int limitMs) {
         long nowMs = clock.monotonicMs();
         long withinMs = limitMs;
-        for (long untilMs : retryAtMs.values()) {
-            withinMs = Math.min(withinMs, Math.max(0, untilMs - nowMs));
+        for (Wait wait : waits.values()) {
+            withinMs = Math.min(withinMs, Math.max(0, wait.untilMs() - nowMs));
         }
         return (int) withinMs;
     }

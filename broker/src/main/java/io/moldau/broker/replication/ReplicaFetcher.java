@@ -20,6 +20,7 @@ import io.moldau.protocol.transport.client.RpcCallback;
 import io.moldau.protocol.transport.client.RpcFailure;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,16 @@ final class ReplicaFetcher {
      * How long a new replica waits for the response to a request that does not contain it. A leader without new records
      * delays that response far longer, and producers may be waiting for the new replica.
      */
-    private static final long NEW_REPLICA_WAIT_MS = 20;
+    private static final int NEW_REPLICA_WAIT_MS = 20;
+
+    /**
+     * To give up a request costs a full one. So for this long after a replica was added, while more are likely to come, no
+     * request waits for longer than a new replica would.
+     */
+    private static final long GROWING_MS = 2_000;
+
+    /** Below this many replicas a full request costs less than the short waits. */
+    static final int LARGE_SESSION = 100;
 
     private static final long FIRST_BACKOFF_MS = 50;
 
@@ -62,6 +72,10 @@ final class ReplicaFetcher {
     /** The call in flight, or null. */
     private @Nullable PendingCall<?> pending;
 
+    /** Whether the leader may delay the response to that call for longer than {@link #NEW_REPLICA_WAIT_MS}. */
+    private boolean mayWaitLong;
+
+    private long growingUntilMs = Long.MIN_VALUE;
     private boolean paused;
     private boolean newReplicasScheduled;
     private int failures;
@@ -107,6 +121,9 @@ final class ReplicaFetcher {
 
     private void addToSession(FetchedReplica replica) {
         session.add(replica);
+        if (replicas.size() >= LARGE_SESSION) {
+            growingUntilMs = ports.clock().monotonicMs() + GROWING_MS;
+        }
         scheduleNewReplicas();
     }
 
@@ -138,7 +155,7 @@ final class ReplicaFetcher {
     /** @param before the request in flight that does not contain the new replicas, or null */
     private void fetchNewReplicas(@Nullable PendingCall<?> before) {
         newReplicasScheduled = false;
-        if (before != null && pending == before) {
+        if (before != null && pending == before && mayWaitLong) {
             pending = null;
             session.restart();
             connection.disconnect();
@@ -166,12 +183,15 @@ final class ReplicaFetcher {
     private void fetch() {
         PendingCall<FetchResponse> answer = new PendingCall<>(this::onFetched);
         pending = answer;
+        int limitMs = ports.config().fetchMaxWaitMs();
+        int maxWaitMs = backedOff.nextRetryWithinMs(
+                ports.clock().monotonicMs() < growingUntilMs ? Math.min(limitMs, NEW_REPLICA_WAIT_MS) : limitMs);
+        mayWaitLong = maxWaitMs > NEW_REPLICA_WAIT_MS;
         connection.send(new Call<>(
                 ApiKey.FETCH,
                 LOWEST_FETCH,
                 session.highestVersion(),
-                version -> session.request(
-                        version, backedOff.nextRetryWithinMs(ports.config().fetchMaxWaitMs())),
+                version -> session.request(version, maxWaitMs),
                 FetchResponse.class,
                 ports.config().socketTimeoutMs(),
                 true,
@@ -252,8 +272,8 @@ final class ReplicaFetcher {
         backedOff.onError(replica, error, message);
     }
 
-    private void retry(FetchedReplica replica) {
-        session.add(replica);
+    private void retry(Set<FetchedReplica> due) {
+        due.forEach(session::add);
         sendNext();
     }
 
@@ -261,6 +281,7 @@ final class ReplicaFetcher {
         PendingCall<ListOffsetsResponse> answer =
                 new PendingCall<>(response -> outOfRange.forEach(response, this::applyOffset));
         pending = answer;
+        mayWaitLong = false;
         connection.send(outOfRange.call(ports.brokerId(), ports.config().socketTimeoutMs(), answer));
     }
 
