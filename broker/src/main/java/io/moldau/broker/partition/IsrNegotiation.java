@@ -9,6 +9,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,8 +67,8 @@ final class IsrNegotiation {
         send(isr.propose(members, brokerEpochs));
     }
 
-    private void logEvent(String event) {
-        LOG.info("{}: {}", ports.position(log, isr.confirmed().leaderEpoch()), event);
+    private void logEvent(Supplier<String> event) {
+        ports.info(LOG, log, isr.confirmed().leaderEpoch(), event);
     }
 
     private void send(IsrProposal proposal) {
@@ -98,7 +99,7 @@ final class IsrNegotiation {
                     INVALID_REQUEST,
                     NEW_LEADER_ELECTED ->
                 // The controller has newer state, which it is about to send. Until then either ISR may be in force.
-                logEvent("waits for LeaderAndIsr, as the controller answers " + answer.error());
+                logEvent(() -> "waits for LeaderAndIsr, as the controller answers " + answer.error());
             default ->
                 ports.loop().schedule(RETRY_MS, () -> {
                     if (!ended) {
@@ -117,7 +118,7 @@ final class IsrNegotiation {
         if (answer.leaderEpoch() != before.leaderEpoch() || answer.partitionEpoch() < before.partitionEpoch()) {
             return;
         }
-        logEvent("ISR updated " + StateChanges.change(before.isr(), answer.isr()) + ", partition epoch "
+        logEvent(() -> "ISR updated " + StateChanges.change(before.isr(), answer.isr()) + ", partition epoch "
                 + answer.partitionEpoch());
         if (answer.isr().size() != before.isr().size()) {
             count(answer.isr().size() < before.isr().size() ? IsrMetric.SHRINKS : IsrMetric.EXPANDS);
@@ -127,8 +128,8 @@ final class IsrNegotiation {
     }
 
     private void withdraw(IsrResult answer) {
-        logEvent("ISR stays " + StateChanges.ids(isr.confirmed().isr()) + ", as the controller answers "
-                + answer.error());
+        List<Integer> members = isr.confirmed().isr();
+        logEvent(() -> "ISR stays " + StateChanges.ids(members) + ", as the controller answers " + answer.error());
         isr.withdraw();
         pausedUntilMs = ports.nowMs() + REFUSED_PAUSE_MS;
         onSettled.run();

@@ -165,13 +165,14 @@ public final class Partition {
         log.startEpoch(assigned.leaderEpoch());
         LeaderState leader = new LeaderState(assigned.asLeader(), log, ports, parked);
         leadership = leader;
-        LOG.info(
-                "{}: becomes leader, high watermark {}, ISR {}, replicas {}, partition epoch {}",
-                ports.position(log, assigned.leaderEpoch()),
-                log.highWatermark(),
-                StateChanges.ids(assigned.isr()),
-                StateChanges.ids(assigned.replicas()),
-                assigned.partitionEpoch());
+        long highWatermark = log.highWatermark();
+        ports.info(
+                LOG,
+                log,
+                assigned.leaderEpoch(),
+                () -> "becomes leader, high watermark " + highWatermark + ", ISR " + StateChanges.ids(assigned.isr())
+                        + ", replicas " + StateChanges.ids(assigned.replicas()) + ", partition epoch "
+                        + assigned.partitionEpoch());
         if (leader.hasFollowers()) {
             ports.onLeading().accept(this);
         }
@@ -184,11 +185,13 @@ public final class Partition {
         leaveRole();
         role = assigned.asFollower();
         followed = assigned;
-        LOG.info(
-                "{}: becomes follower of leader {}, high watermark {}",
-                ports.position(log, assigned.leaderEpoch()),
-                assigned.leader() == NO_BROKER ? "none" : assigned.leader(),
-                log.highWatermark());
+        long highWatermark = log.highWatermark();
+        ports.info(
+                LOG,
+                log,
+                assigned.leaderEpoch(),
+                () -> "becomes follower of leader " + (assigned.leader() == NO_BROKER ? "none" : assigned.leader())
+                        + ", high watermark " + highWatermark);
         parked.refuseAll();
         if (assigned.leader() != NO_BROKER) {
             followerLog.prepare(assigned);

@@ -1,9 +1,13 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.log.Log;
+import io.moldau.controller.cluster.StateChanges;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * What the partitions of one shard need from their broker.
@@ -28,8 +32,18 @@ record PartitionPorts(
 
     /** The prefix of log lines about a change of a partition: the broker, the leader epoch and offset. */
     String position(Log log, int leaderEpoch) {
-        return "[Broker id=" + brokerId + "] " + log.partition() + " epoch " + leaderEpoch + " offset "
-                + log.endOffset();
+        return position(log.partition(), leaderEpoch, log.endOffset());
+    }
+
+    private String position(TopicPartition partition, int leaderEpoch, long offset) {
+        return "[Broker id=" + brokerId + "] " + partition + " epoch " + leaderEpoch + " offset " + offset;
+    }
+
+    /** Logs such a line as {@link StateChanges#info} does. */
+    void info(Logger logger, Log log, int leaderEpoch, Supplier<String> event) {
+        TopicPartition partition = log.partition();
+        long offset = log.endOffset();
+        StateChanges.info(logger, () -> position(partition, leaderEpoch, offset) + ": " + event.get());
     }
 
     long nowMs() {

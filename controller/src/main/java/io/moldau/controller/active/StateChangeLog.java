@@ -36,6 +36,9 @@ final class StateChangeLog {
     /** The topics that earlier changes of the same decision added or changed. */
     private final Map<String, TopicImage> topics = new HashMap<>();
 
+    /** The last change of each of these, which {@link #topics} lacks. */
+    private final Map<String, List<PartitionImage>> unapplied = new HashMap<>();
+
     private final Runnable onUncleanElection;
 
     private StateChangeLog(ClusterImage before, Runnable onUncleanElection) {
@@ -73,6 +76,7 @@ final class StateChangeLog {
             LOG.info("topic {} is deleted", deleted.topic());
         } else if (change instanceof TopicSet set) {
             topics.put(set.topic().name(), set.topic());
+            unapplied.remove(set.topic().name());
         } else if (change instanceof PartitionsSet set) {
             log(set.topic(), set.partitions());
         } else if (change instanceof IsrSet set) {
@@ -85,33 +89,34 @@ final class StateChangeLog {
         if (topic == null) {
             return;
         }
+        // Only a second change of the topic in this decision needs the copy.
+        topic = topic.with(unapplied.getOrDefault(name, List.of()));
         for (PartitionImage partition : changed) {
             PartitionImage known = topic.partition(partition.partition());
             LeaderAndIsr next = partition.leadership();
             if (next != null) {
-                log(name + "-" + partition.partition(), known == null ? null : known.leadership(), next);
+                log(name, partition.partition(), known == null ? null : known.leadership(), next);
             }
         }
-        topics.put(name, topic.with(changed));
+        topics.put(name, topic);
+        unapplied.put(name, changed);
     }
 
-    private void log(String partition, @Nullable LeaderAndIsr old, LeaderAndIsr next) {
+    private void log(String topic, int partition, @Nullable LeaderAndIsr old, LeaderAndIsr next) {
         if (old != null && next.leader() != LeaderAndIsr.NO_LEADER && !old.isr().contains(next.leader())) {
             onUncleanElection.run();
         }
-        if (STATE_CHANGES.isInfoEnabled()) {
-            STATE_CHANGES.info(
-                    "[Controller epoch={}] {} epoch {}: leader {}, ISR {}, partition epoch {}",
-                    next.controllerEpoch(),
-                    partition,
-                    next.leaderEpoch(),
-                    old == null || old.leader() == next.leader()
-                            ? next.leader()
-                            : old.leader() + " -> " + next.leader(),
-                    old == null || old.isr().equals(next.isr())
-                            ? StateChanges.ids(next.isr())
-                            : StateChanges.change(old.isr(), next.isr()),
-                    next.partitionEpoch());
-        }
+        StateChanges.info(STATE_CHANGES, () -> describe(topic + "-" + partition, old, next));
+    }
+
+    private static String describe(String partition, @Nullable LeaderAndIsr old, LeaderAndIsr next) {
+        return "[Controller epoch=" + next.controllerEpoch() + "] " + partition + " epoch " + next.leaderEpoch()
+                + ": leader " + (old == null || old.leader() == next.leader() ? "" : old.leader() + " -> ")
+                + next.leader()
+                + ", ISR "
+                + (old == null || old.isr().equals(next.isr())
+                        ? StateChanges.ids(next.isr())
+                        : StateChanges.change(old.isr(), next.isr()))
+                + ", partition epoch " + next.partitionEpoch();
     }
 }

@@ -1,7 +1,8 @@
 package io.moldau.controller.cluster;
 
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * How log lines describe changes of a partition's leader and ISR. Controller and brokers use the same words, so that
@@ -14,11 +15,30 @@ public final class StateChanges {
 
     private StateChanges() {}
 
+    /**
+     * Logs a line at INFO, which the log's own thread may put together later: a failover has lines for each partition.
+     *
+     * @param text uses only values that never change
+     */
+    public static void info(Logger log, Supplier<String> text) {
+        log.info("{}", new Line(text));
+    }
+
+    /** The only argument of such a line. */
+    public record Line(Supplier<String> text) {
+        @Override
+        public String toString() {
+            return text.get();
+        }
+    }
+
     /** The brokers as {@code 1,2,3}, or {@code none}. */
     public static String ids(List<Integer> brokers) {
-        return brokers.isEmpty()
-                ? "none"
-                : brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < brokers.size(); i++) {
+            text.append(i == 0 ? "" : ",").append(brokers.get(i).intValue());
+        }
+        return brokers.isEmpty() ? "none" : text.toString();
     }
 
     /** The change as {@code 1,2,3 -> 1,2}. */

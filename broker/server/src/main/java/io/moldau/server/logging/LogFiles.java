@@ -3,11 +3,14 @@ package io.moldau.server.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.OutputStreamAppender;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.controller.cluster.StateChanges;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,20 @@ final class LogFiles extends AppenderBase<ILoggingEvent> {
             return requests;
         }
         return CONTROLLER.stream().anyMatch(logger::startsWith) ? controller : server;
+    }
+
+    /** Writes what an appender has buffered. */
+    static void flush(@Nullable Appender<ILoggingEvent> appender) {
+        if (appender instanceof LogFiles files) {
+            Stream.of(files.server, files.controller, files.stateChange, files.authorizer, files.requests)
+                    .forEach(LogFiles::flush);
+        } else if (appender instanceof OutputStreamAppender<?> stream && stream.isStarted()) {
+            try {
+                stream.getOutputStream().flush();
+            } catch (IOException e) {
+                stream.addError("cannot write the log", e);
+            }
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import io.moldau.controller.cluster.StateChanges;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +24,9 @@ final class LogQueue extends AsyncAppender {
 
     private final AtomicInteger droppedLines = new AtomicInteger();
 
+    /** In the queue; thousands come at once, and share their writes. */
+    private final AtomicInteger lateLines = new AtomicInteger();
+
     /** Writes to all {@code targets}; from then on the queue owns them. */
     LogQueue(LoggerContext context, List<? extends Appender<ILoggingEvent>> targets) {
         setContext(context);
@@ -34,6 +38,22 @@ final class LogQueue extends AsyncAppender {
         writer.start();
         addAppender(writer);
         start();
+    }
+
+    @Override
+    protected void preprocess(ILoggingEvent event) {
+        if (isLate(event)) {
+            event.getThreadName(); // remembers it
+            lateLines.incrementAndGet();
+        } else {
+            super.preprocess(event);
+        }
+    }
+
+    /** Whether the writer puts the line together. Such a line is discarded before the queue is full, or not at all. */
+    private static boolean isLate(ILoggingEvent event) {
+        Object[] arguments = event.getArgumentArray();
+        return arguments != null && arguments.length == 1 && arguments[0] instanceof StateChanges.Line;
     }
 
     @Override
@@ -69,6 +89,9 @@ final class LogQueue extends AsyncAppender {
                         new Object[] {missing}));
             }
             write(event);
+            if (!isLate(event) || lateLines.decrementAndGet() == 0) {
+                targets.forEach(LogFiles::flush);
+            }
         }
 
         private void write(ILoggingEvent event) {

@@ -14,6 +14,8 @@ import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import io.moldau.broker.network.Request;
+import java.io.BufferedOutputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +87,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         // As in Kafka, DEBUG for all does not log each request.
         context.getLogger(Request.LOGGER).setLevel(Level.WARN);
         if (audience == Audience.TOOL) {
-            root.addAppender(console(context, "System.err"));
+            root.addAppender(standardError(context));
         } else {
             List<Appender<ILoggingEvent>> targets = new ArrayList<>();
             LogFiles files = new LogFiles(name -> file(context, directory.resolve(name)));
@@ -93,7 +95,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             files.start();
             targets.add(files);
             if (audience == Audience.BROKER) {
-                targets.add(console(context, "System.out"));
+                ConsoleAppender<ILoggingEvent> out = new ConsoleAppender<>() {
+                    @Override
+                    public void setOutputStream(OutputStream stream) {
+                        super.setOutputStream(new BufferedOutputStream(stream));
+                    }
+                };
+                out.setImmediateFlush(false);
+                targets.add(started(out, context));
             }
             root.addAppender(new LogQueue(context, targets));
         }
@@ -114,9 +123,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger(StderrLogs.NETTY_WITHOUT_CARD).setLevel(Level.ERROR);
     }
 
-    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String target) {
+    private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext context) {
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
-        appender.setTarget(target);
+        appender.setTarget("System.err");
         return started(appender, context);
     }
 
@@ -125,6 +134,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         TimeBasedRollingPolicy<ILoggingEvent> hourly = new TimeBasedRollingPolicy<>();
         appender.setFile(file);
+        appender.setImmediateFlush(false);
         hourly.setContext(context);
         hourly.setParent(appender);
         hourly.setFileNamePattern(file + ROLLOVER_SUFFIX);
