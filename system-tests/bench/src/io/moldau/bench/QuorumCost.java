@@ -1,5 +1,7 @@
 package io.moldau.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.moldau.bench.ThreeBrokers.Mode;
 import io.moldau.process.CpuTime;
 import io.moldau.process.DirectConnection;
@@ -9,17 +11,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,10 +32,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -49,7 +46,10 @@ import org.awaitility.Awaitility;
 final class QuorumCost {
     private static final String PARTITIONS = System.getProperty("moldau.partitions", "1,1000,10000");
     private static final int KILLS = Integer.getInteger("moldau.kills", 3);
+    private static final List<String> STEPS =
+            List.of(System.getProperty("moldau.steps", "write,hang,idle").split(",", -1));
     private static final int PARTITIONS_PER_TOPIC = 250;
+    private static final int TOPICS_PER_POLL = 20;
     private static final short REPLICAS = 3;
     private static final long IDLE_MS = 10_000;
     private static final Duration POLL = Duration.ofMillis(10);
@@ -103,16 +103,19 @@ final class QuorumCost {
             }
             for (String wanted : PARTITIONS.split(",", -1)) {
                 grow(admin, Integer.parseInt(wanted));
+                if (STEPS.contains("write")) {
+                    writeOnce(settings);
+                }
                 for (int kill = 0; kill < KILLS; kill++) {
                     failOver(admin, Failure.CONTROLLER_KILLED);
                     failOver(admin, Failure.BROKER_KILLED);
                 }
-                if (KILLS > 0) {
+                if (STEPS.contains("hang")) {
                     failOver(admin, Failure.BROKER_HANGS);
                 }
-                settle(admin);
-                writeOnce(settings);
-                idle();
+                if (STEPS.contains("idle")) {
+                    idle();
+                }
             }
         }
     }
@@ -165,11 +168,14 @@ final class QuorumCost {
 
     private void idle() throws Exception {
         TimeUnit.MILLISECONDS.sleep(IDLE_MS);
+        Map<Integer, Double> before = new HashMap<>();
+        for (int id : ThreeBrokers.IDS) {
+            before.put(id, CpuTime.secondsOf(List.of(brokers.pid(id))));
+        }
+        TimeUnit.MILLISECONDS.sleep(IDLE_MS);
         for (int id : ThreeBrokers.IDS) {
             long pid = brokers.pid(id);
-            double before = CpuTime.secondsOf(List.of(pid));
-            TimeUnit.MILLISECONDS.sleep(IDLE_MS);
-            double share = (CpuTime.secondsOf(List.of(pid)) - before) * 1e3 / IDLE_MS;
+            double share = (CpuTime.secondsOf(List.of(pid)) - before.getOrDefault(id, 0.0)) * 1e3 / IDLE_MS;
             try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
                 print(
                         "broker %d\t%d MB resident\t%d descriptors\tidle %.1f %% of a core",
@@ -198,19 +204,32 @@ final class QuorumCost {
                 .isEmpty());
     }
 
-    private void awaitInSync() {
+    private void awaitInSync() throws Exception {
         for (int id : ThreeBrokers.IDS) {
-            await(
-                    () -> {
-                        try (DirectConnection connection = connect(id)) {
-                            return allPartitions(
-                                    connection,
-                                    topics,
-                                    each -> each.isrNodes().size()
-                                            == each.replicaNodes().size());
-                        }
-                    },
-                    SLOW_POLL);
+            await(() -> {
+                try (DirectConnection connection = connect(id)) {
+                    awaitAll(
+                            connection,
+                            each -> each.isrNodes().size()
+                                    == each.replicaNodes().size());
+                    return true;
+                }
+            });
+        }
+    }
+
+    /** Polls one topic, which costs the broker little, and asks for the rest whenever that one is done. */
+    private void awaitAll(DirectConnection broker, Predicate<MetadataResponsePartition> condition) throws IOException {
+        List<String> waiting = new ArrayList<>(topics);
+        long startNs = System.nanoTime();
+        while (!waiting.isEmpty()) {
+            assertThat(sinceMs(startNs)).as("waiting for %s", waiting).isLessThan(Limits.HANG_MS);
+            if (allPartitions(broker, waiting.subList(0, 1), condition)) {
+                waiting.removeAll(
+                        matching(broker, waiting.subList(0, Math.min(waiting.size(), TOPICS_PER_POLL)), condition));
+            } else {
+                LockSupport.parkNanos(POLL.toNanos());
+            }
         }
     }
 
@@ -235,41 +254,27 @@ final class QuorumCost {
 
     private void failOver(Admin admin, Failure failure) throws Exception {
         settle(admin);
-        int quorumLeader = mode == Mode.MOLDAU_ZOOKEEPER
+        int quorumLeader = mode.hasZooKeeper()
                 ? -1
                 : admin.describeMetadataQuorum().quorumInfo().get().leaderId();
         int controller = mode == Mode.KAFKA_KRAFT
                 ? quorumLeader
                 : admin.describeCluster().controller().get().id();
         int victim = failure == Failure.CONTROLLER_KILLED ? controller : (controller + 1) % ThreeBrokers.IDS.size();
-        // Only a controller answers this; a broker forwards it.
-        var request = new ListPartitionReassignmentsRequest.Builder(
-                new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         try (DirectConnection survivor = connect((victim + 1) % ThreeBrokers.IDS.size())) {
-            survivor.send(request);
+            allPartitions(survivor, topics, each -> true);
             long startNs = System.nanoTime();
             if (failure == Failure.BROKER_HANGS) {
                 brokers.pause(victim);
             } else {
                 brokers.kill9(victim);
             }
-            long deadMs = sinceMs(startNs);
-            await(() -> survivor.send(request).errorCounts().keySet().equals(Set.of(Errors.NONE)));
-            long controllerMs = sinceMs(startNs);
-            Queue<String> waiting = new ArrayDeque<>(topics);
-            await(() -> {
-                while (!waiting.isEmpty()
-                        && allPartitions(
-                                survivor,
-                                List.of(waiting.element()),
-                                each -> each.leaderId() >= 0 && each.leaderId() != victim)) {
-                    waiting.remove();
-                }
-                return waiting.isEmpty();
-            });
+            awaitAll(survivor, each -> each.leaderId() >= 0 && each.leaderId() != victim);
+            long leadersMs = sinceMs(startNs);
+            awaitAll(survivor, each -> !each.isrNodes().contains(victim));
             print(
-                    "%s\tsignalled after %d ms\tcontroller after %d ms\tall leaders after %d ms\t%s",
-                    failure, deadMs, controllerMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
+                    "%s\tall leaders after %d ms\tout of all ISRs after %d ms\t%s",
+                    failure, leadersMs, sinceMs(startNs), victim == quorumLeader ? "it led the quorum" : "");
         }
         if (failure == Failure.BROKER_HANGS) {
             brokers.kill9(victim);
@@ -287,10 +292,19 @@ final class QuorumCost {
     private static boolean allPartitions(
             DirectConnection broker, List<String> names, Predicate<MetadataResponsePartition> condition)
             throws IOException {
+        return matching(broker, names, condition).size() == names.size();
+    }
+
+    /** The topics whose partitions all meet the condition. */
+    private static List<String> matching(
+            DirectConnection broker, List<String> names, Predicate<MetadataResponsePartition> condition)
+            throws IOException {
         MetadataResponse response = (MetadataResponse) broker.send(new MetadataRequest.Builder(names, false));
         return response.data().topics().stream()
-                .allMatch(topic -> !topic.partitions().isEmpty()
-                        && topic.partitions().stream().allMatch(condition));
+                .filter(topic -> !topic.partitions().isEmpty()
+                        && topic.partitions().stream().allMatch(condition))
+                .map(topic -> topic.name())
+                .toList();
     }
 
     private static void await(Callable<Boolean> condition) {

@@ -47,6 +47,9 @@ final class ThreeBrokers implements AutoCloseable {
     /** Gives all brokers the options of Kafka's start script, in place of those of Moldau's. */
     private static final boolean HAS_KAFKAS_OPTIONS = Boolean.getBoolean("moldau.kafka.options");
 
+    /** A ZooKeeper in production has long been compiled, and has cores of its own. */
+    private static final String[] ZOOKEEPER_OPTIONS = {"-XX:TieredStopAtLevel=1", "-Xms512m", "-Xmx512m"};
+
     private final Mode mode;
     private final List<Integer> ids;
     private final Map<String, String> moreSettings;
@@ -88,7 +91,7 @@ final class ThreeBrokers implements AutoCloseable {
 
     /** Starts all processes, and does not wait for the brokers. */
     void launchAll() throws IOException {
-        zooKeeper = mode.hasZooKeeper() ? ZooKeeperProcess.start(directory) : null;
+        zooKeeper = mode.hasZooKeeper() ? ZooKeeperProcess.start(directory, "", ZOOKEEPER_OPTIONS) : null;
         for (int id : ids) {
             launch(id);
         }
