@@ -31,6 +31,7 @@ import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +60,9 @@ public final class Replicas {
      * its epoch.
      */
     private static final int UNCHECKED_EPOCH = -1;
+
+    /** A change of threads for each role would cost more than the role. */
+    private static final int ROLES_PER_TASK = 1_000;
 
     /** The controller's order to stop a replica, and perhaps to delete it. */
     private record Stop(TopicPartition partition, int leaderEpoch, boolean delete) {
@@ -223,17 +227,33 @@ public final class Replicas {
             }
         }
         inTurn(
-                done -> Gather.each(loop, assigned, this::assign, errors -> replaceOtherTopics(assigned, errors, done)),
+                done -> assign(assigned, errors -> replaceOtherTopics(assigned, errors, done)),
                 (List<ErrorCode> errors) -> reply.accept(ReplicaResponses.leaderAndIsr(request, errors)));
     }
 
-    private void assign(AssignedReplica assigned, Consumer<ErrorCode> done) {
-        Log log = store.find(assigned.partition());
-        if (log == null) {
-            create(assigned, done);
-        } else {
-            apply(log, assigned, done);
-        }
+    /** A replica with its log, and what receives its outcome on the store's loop. */
+    private record RoleChange(Log log, AssignedReplica assigned, Consumer<ErrorCode> done) {}
+
+    private void assign(List<AssignedReplica> assigned, Consumer<List<ErrorCode>> done) {
+        Map<PartitionShard, List<RoleChange>> existing = new LinkedHashMap<>();
+        Gather.each(
+                loop,
+                assigned,
+                (replica, result) -> {
+                    Log log = store.find(replica.partition());
+                    if (log == null) {
+                        create(replica, result);
+                    } else {
+                        existing.computeIfAbsent(partitions.shardOf(log.partition()), first -> new ArrayList<>())
+                                .add(new RoleChange(log, replica, result));
+                    }
+                },
+                done);
+        existing.forEach((shard, changes) -> {
+            for (int from = 0; from < changes.size(); from += ROLES_PER_TASK) {
+                apply(shard, changes.subList(from, Math.min(changes.size(), from + ROLES_PER_TASK)));
+            }
+        });
     }
 
     private void create(AssignedReplica assigned, Consumer<ErrorCode> done) {
@@ -244,7 +264,7 @@ public final class Replicas {
                     withoutLog.set(partition, error instanceof ApiException);
                     if (log != null) {
                         applyMissedConfig(log, config);
-                        apply(log, assigned, done);
+                        apply(partitions.shardOf(partition), List.of(new RoleChange(log, assigned, done)));
                     } else {
                         done.accept(error instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR);
                     }
@@ -259,24 +279,31 @@ public final class Replicas {
         }
     }
 
-    private void apply(Log log, AssignedReplica assigned, Consumer<ErrorCode> done) {
-        PartitionShard shard = partitions.shardOf(log.partition());
+    private void apply(PartitionShard shard, List<RoleChange> changes) {
         shard.loop().execute(() -> {
-            ErrorCode error = apply(shard, log, assigned);
-            boolean isAhead = error == ErrorCode.STALE_CONTROLLER_EPOCH && isAhead(shard, log, assigned);
-            loop.run(() -> {
-                ofOtherTopics.set(log.partition(), false);
-                if (!Objects.equals(
-                        copiedAgainIn.get(log.partition()), assigned.state().leaderEpoch())) {
-                    contradicted.set(log.partition(), false);
-                }
-                ahead.set(log.partition(), isAhead);
-                if (isAhead || error == ErrorCode.FENCED_LEADER_EPOCH) {
-                    onLogAhead.run();
-                }
-                done.accept(error);
-            });
+            List<Runnable> reports = new ArrayList<>(changes.size());
+            for (RoleChange change : changes) {
+                ErrorCode error = apply(shard, change.log(), change.assigned());
+                boolean isAhead =
+                        error == ErrorCode.STALE_CONTROLLER_EPOCH && isAhead(shard, change.log(), change.assigned());
+                reports.add(() -> report(change, error, isAhead));
+            }
+            loop.run(() -> reports.forEach(Runnable::run));
         });
+    }
+
+    private void report(RoleChange change, ErrorCode error, boolean isAhead) {
+        TopicPartition partition = change.log().partition();
+        ofOtherTopics.set(partition, false);
+        if (!Objects.equals(
+                copiedAgainIn.get(partition), change.assigned().state().leaderEpoch())) {
+            contradicted.set(partition, false);
+        }
+        ahead.set(partition, isAhead);
+        if (isAhead || error == ErrorCode.FENCED_LEADER_EPOCH) {
+            onLogAhead.run();
+        }
+        change.done().accept(error);
     }
 
     private ErrorCode apply(PartitionShard shard, Log log, AssignedReplica assigned) {
@@ -306,6 +333,10 @@ public final class Replicas {
     /** Gives empty logs to the replicas that have found another topic's, if the store confirms their topic. */
     private void replaceOtherTopics(
             List<AssignedReplica> assigned, List<ErrorCode> errors, Consumer<List<ErrorCode>> done) {
+        if (!errors.contains(ErrorCode.INCONSISTENT_TOPIC_ID)) {
+            done.accept(errors);
+            return;
+        }
         List<Integer> indexes = IntStream.range(0, assigned.size()).boxed().toList();
         withFacts(
                 indexes.stream()

@@ -19,10 +19,21 @@ public record TopicImage(String name, Uuid id, int znodeVersion, IntTreePMap<Par
 
     /** A topic whose partitions never had a leader. */
     public static TopicImage assigned(String name, Uuid id, int znodeVersion, Map<Integer, Assignment> assignments) {
+        return of(name, id, znodeVersion, assignments, Map.of());
+    }
+
+    /** A topic with the leaders and ISRs of those partitions that have had any. */
+    public static TopicImage of(
+            String name,
+            Uuid id,
+            int znodeVersion,
+            Map<Integer, Assignment> assignments,
+            Map<Integer, LeaderAndIsr> leaderships) {
         IntTreePMap<PartitionImage> partitions = IntTreePMap.empty();
-        for (Map.Entry<Integer, Assignment> entry : new TreeMap<>(assignments).entrySet()) {
+        for (Map.Entry<Integer, Assignment> entry : assignments.entrySet()) {
             int partition = entry.getKey();
-            partitions = partitions.plus(partition, new PartitionImage(partition, entry.getValue(), null));
+            partitions = partitions.plus(
+                    partition, new PartitionImage(partition, entry.getValue(), leaderships.get(partition)));
         }
         return new TopicImage(name, id, znodeVersion, partitions);
     }

@@ -1,5 +1,6 @@
 package io.moldau.controller.policy;
 
+import io.moldau.controller.cluster.BrokerLists;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.PartitionImage;
 import java.util.List;
@@ -22,9 +23,8 @@ final class LeaderElection {
      */
     static Optional<LeaderAndIsr> initial(
             List<Integer> replicas, IntPredicate live, IntPredicate active, int controllerEpoch) {
-        List<Integer> activeReplicas = replicas.stream().filter(active::test).toList();
-        List<Integer> isr =
-                activeReplicas.isEmpty() ? replicas.stream().filter(live::test).toList() : activeReplicas;
+        List<Integer> activeReplicas = BrokerLists.filter(replicas, active);
+        List<Integer> isr = activeReplicas.isEmpty() ? BrokerLists.filter(replicas, live) : activeReplicas;
         return isr.isEmpty() ? Optional.empty() : Optional.of(LeaderAndIsr.initial(isr.get(0), isr, controllerEpoch));
     }
 
@@ -44,7 +44,7 @@ final class LeaderElection {
         if (now == null) {
             return Optional.empty();
         }
-        List<Integer> liveIsr = now.isr().stream().filter(live::test).toList();
+        List<Integer> liveIsr = BrokerLists.filter(now.isr(), live);
         if (liveIsr.isEmpty()) {
             return now.hasLeader()
                     ? Optional.of(now.next(LeaderAndIsr.NO_LEADER, now.isr(), controllerEpoch))
@@ -101,6 +101,7 @@ final class LeaderElection {
     }
 
     private static Optional<Integer> firstOf(List<Integer> replicas, IntPredicate wanted) {
-        return replicas.stream().filter(wanted::test).findFirst();
+        List<Integer> found = BrokerLists.filter(replicas, wanted);
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
     }
 }

@@ -4,7 +4,6 @@ import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.TopicSet;
 import io.moldau.controller.cluster.ClusterImage;
-import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
@@ -28,6 +27,8 @@ import java.util.stream.Collectors;
  * also rewrite the nodes of topics in use. The states of the partitions then show what the node lacks.
  */
 public final class TopicAdoption {
+
+    private static final Assignment UNASSIGNED = Assignment.of(List.of());
 
     private TopicAdoption() {}
 
@@ -106,7 +107,10 @@ public final class TopicAdoption {
         Map<Integer, Assignment> named = stored.node().assignments();
         Map<Integer, Assignment> all = new TreeMap<>(named);
         stored.leaderships().forEach((number, state) -> {
-            Assignment assignment = named.getOrDefault(number, Assignment.of(List.of()));
+            Assignment assignment = named.getOrDefault(number, UNASSIGNED);
+            if (!state.isr().isEmpty() && assignment.replicas().containsAll(state.isr())) {
+                return;
+            }
             Set<Integer> replicas = new LinkedHashSet<>(assignment.replicas());
             replicas.addAll(state.isr());
             if (state.isr().isEmpty() && state.lastInSync().stream().noneMatch(replicas::contains)) {
@@ -137,15 +141,7 @@ public final class TopicAdoption {
             builder.write(StoreOp.set(StorePaths.topic(stored.name()), node.encode(), version));
             version++;
         }
-        TopicImage assigned = TopicImage.assigned(stored.name(), id, version, node.assignments());
-        List<PartitionImage> led = new ArrayList<>();
-        stored.leaderships().forEach((number, leadership) -> {
-            PartitionImage partition = assigned.partition(number);
-            if (partition != null) {
-                led.add(partition.with(leadership));
-            }
-        });
-        TopicImage topic = assigned.with(led);
+        TopicImage topic = TopicImage.of(stored.name(), id, version, node.assignments(), stored.leaderships());
         builder.change(new TopicSet(topic));
         return topic;
     }

@@ -1,5 +1,6 @@
 package io.moldau.controller.publish;
 
+import io.moldau.controller.cluster.BrokerLists;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.LeaderAndIsr;
@@ -22,11 +23,11 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionS
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /** Builds the requests to brokers from one image. */
 final class BrokerMessages {
@@ -43,52 +44,44 @@ final class BrokerMessages {
         this.brokerListener = brokerListener;
     }
 
-    /** @param partitions replicas of the broker, each with a leader and ISR */
-    LeaderAndIsrRequest leaderAndIsr(
-            BrokerRegistration to, Collection<TopicPartition> partitions, Set<TopicPartition> fresh) {
-        Map<String, List<LeaderAndIsrPartitionState>> byTopic = new TreeMap<>();
-        Map<Integer, LeaderAndIsrLiveLeader> leaders = new TreeMap<>();
-        for (TopicPartition key : partitions) {
-            PartitionImage partition = partition(key);
-            LeaderAndIsr state = leadership(partition);
-            byTopic.computeIfAbsent(key.topic(), t -> new ArrayList<>())
-                    .add(LeaderAndIsrPartitionState.builder()
-                            .partitionIndex(key.partition())
-                            .controllerEpoch(state.controllerEpoch())
-                            .leader(state.leader())
-                            .leaderEpoch(state.leaderEpoch())
-                            .isr(state.isr())
-                            .partitionEpoch(state.partitionEpoch())
-                            .replicas(partition.replicas())
-                            .addingReplicas(partition.assignment().adding())
-                            .removingReplicas(partition.assignment().removing())
-                            .isNew(fresh.contains(key) || isJoining(to, partition, state))
-                            .leaderRecoveryState(state.recoveryState().id())
-                            .build());
-            BrokerRegistration leader = image.brokers().get(state.leader());
-            if (leader != null) {
+    /** The role of a broker in a partition that has a leader and ISR. */
+    static LeaderAndIsrPartitionState role(int brokerId, PartitionImage partition, boolean isNew) {
+        LeaderAndIsr state = leadership(partition);
+        return LeaderAndIsrPartitionState.builder()
+                .partitionIndex(partition.partition())
+                .controllerEpoch(state.controllerEpoch())
+                .leader(state.leader())
+                .leaderEpoch(state.leaderEpoch())
+                .isr(state.isr())
+                .partitionEpoch(state.partitionEpoch())
+                .replicas(partition.replicas())
+                .addingReplicas(partition.assignment().adding())
+                .removingReplicas(partition.assignment().removing())
+                .isNew(isNew || isJoining(brokerId, partition, state))
+                .leaderRecoveryState(state.recoveryState().id())
+                .build();
+    }
+
+    LeaderAndIsrRequest leaderAndIsr(BrokerRegistration to, List<LeaderAndIsrTopicState> topics) {
+        Set<Integer> leaderIds = new HashSet<>();
+        topics.forEach(topic -> topic.partitionStates().forEach(state -> leaderIds.add(state.leader())));
+        List<LeaderAndIsrLiveLeader> leaders = new ArrayList<>();
+        for (BrokerRegistration leader : image.brokers().values()) {
+            if (leaderIds.contains(leader.id())) {
                 leader.endpoint(brokerListener)
-                        .ifPresent(endpoint -> leaders.put(
-                                leader.id(),
-                                LeaderAndIsrLiveLeader.builder()
-                                        .brokerId(leader.id())
-                                        .hostName(endpoint.host())
-                                        .port(endpoint.port())
-                                        .build()));
+                        .ifPresent(endpoint -> leaders.add(LeaderAndIsrLiveLeader.builder()
+                                .brokerId(leader.id())
+                                .hostName(endpoint.host())
+                                .port(endpoint.port())
+                                .build()));
             }
         }
-        List<LeaderAndIsrTopicState> topics = new ArrayList<>(byTopic.size());
-        byTopic.forEach((topic, states) -> topics.add(LeaderAndIsrTopicState.builder()
-                .topicName(topic)
-                .topicId(topic(topic).id())
-                .partitionStates(states)
-                .build()));
         return LeaderAndIsrRequest.builder()
                 .controllerId(image.controllerId())
                 .controllerEpoch(image.controllerEpoch())
                 .brokerEpoch(to.epoch())
                 .topicStates(topics)
-                .liveLeaders(List.copyOf(leaders.values()))
+                .liveLeaders(leaders)
                 .build();
     }
 
@@ -96,25 +89,9 @@ final class BrokerMessages {
      * Whether a running reassignment adds this replica and it was never in sync: then the broker may create its log
      * even if a log directory failed.
      */
-    private static boolean isJoining(BrokerRegistration broker, PartitionImage partition, LeaderAndIsr state) {
-        return partition.assignment().adding().contains(broker.id())
-                && !state.isr().contains(broker.id());
-    }
-
-    /** The state of some partitions, which is the same for every broker. */
-    List<UpdateMetadataTopicState> topicStates(Collection<TopicPartition> partitions) {
-        Map<String, List<UpdateMetadataPartitionState>> byTopic = new TreeMap<>();
-        for (TopicPartition key : partitions) {
-            byTopic.computeIfAbsent(key.topic(), t -> new ArrayList<>())
-                    .add(metadataState(key, image.deleting().contains(key.topic())));
-        }
-        List<UpdateMetadataTopicState> topics = new ArrayList<>(byTopic.size());
-        byTopic.forEach((topic, states) -> topics.add(UpdateMetadataTopicState.builder()
-                .topicName(topic)
-                .topicId(topic(topic).id())
-                .partitionStates(states)
-                .build()));
-        return List.copyOf(topics);
+    private static boolean isJoining(int brokerId, PartitionImage partition, LeaderAndIsr state) {
+        return partition.assignment().adding().contains(brokerId)
+                && !state.isr().contains(brokerId);
     }
 
     /** The live brokers, the controller, and the state of some partitions. */
@@ -179,21 +156,20 @@ final class BrokerMessages {
                 .build();
     }
 
-    private UpdateMetadataPartitionState metadataState(TopicPartition key, boolean deleting) {
-        PartitionImage partition = partition(key);
+    /** The state of a partition that has a leader and ISR, which is the same for every broker. */
+    UpdateMetadataPartitionState metadataState(String topic, PartitionImage partition, boolean deleting) {
         LeaderAndIsr state = leadership(partition);
-        IntPredicate canServe = image.canServe(key.topic(), key.partition());
         return UpdateMetadataPartitionState.builder()
-                .partitionIndex(key.partition())
+                .partitionIndex(partition.partition())
                 .controllerEpoch(state.controllerEpoch())
                 .leader(deleting ? DURING_DELETE : state.leader())
                 .leaderEpoch(deleting ? DURING_DELETE : state.leaderEpoch())
                 .isr(state.isr())
                 .zkVersion(state.partitionEpoch())
                 .replicas(partition.replicas())
-                .offlineReplicas(partition.replicas().stream()
-                        .filter(replica -> !canServe.test(replica))
-                        .toList())
+                .offlineReplicas(BrokerLists.filter(
+                        partition.replicas(),
+                        image.canServe(topic, partition.partition()).negate()))
                 .build();
     }
 

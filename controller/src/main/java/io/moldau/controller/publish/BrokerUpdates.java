@@ -8,9 +8,14 @@ import io.moldau.controller.cluster.PartitionImage;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrPartitionState;
+import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrTopicState;
+import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionState;
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -46,11 +51,19 @@ final class BrokerUpdates {
 
     private final ClusterImage image;
     private final BrokerMessages messages;
-    /** The partitions for which each broker receives LeaderAndIsr. */
-    private final Map<Integer, NavigableSet<TopicPartition>> replicas = new TreeMap<>();
+    /** What has changed of a partition; each includes those before it. */
+    private enum Change {
+        METADATA,
+        ROLES,
+        NEW_PARTITION
+    }
 
-    private final NavigableSet<TopicPartition> changed = new TreeSet<>();
-    private final NavigableSet<TopicPartition> fresh = new TreeSet<>();
+    /** By topic and partition. */
+    private final Map<String, Map<Integer, Change>> changed = new TreeMap<>();
+
+    private final Map<Integer, List<LeaderAndIsrTopicState>> roles = new TreeMap<>();
+    private final List<UpdateMetadataTopicState> changedStates = new ArrayList<>();
+    private final List<UpdateMetadataTopicState> allStates = new ArrayList<>();
     private final NavigableSet<Integer> appeared = new TreeSet<>();
     private final NavigableSet<Integer> withFailedDir = new TreeSet<>();
     private final NavigableSet<Integer> shuttingDown = new TreeSet<>();
@@ -70,7 +83,7 @@ final class BrokerUpdates {
     static List<Message> of(ClusterImage image, ClusterDelta delta, String brokerListener) {
         BrokerUpdates updates = new BrokerUpdates(image, brokerListener);
         delta.changes().forEach(updates::collect);
-        updates.addAllReplicas();
+        updates.describe();
         return updates.messages();
     }
 
@@ -87,39 +100,38 @@ final class BrokerUpdates {
         } else if (change instanceof ClusterChange.LogDirFailed failed) {
             withFailedDir.add(failed.brokerId());
         } else if (change instanceof ClusterChange.ReplicasReported reported) {
-            reported.partitions().stream().filter(this::hasLeadership).forEach(changed::add);
+            reported.partitions().forEach(key -> changesOf(key.topic()).putIfAbsent(key.partition(), Change.METADATA));
         } else if (change instanceof ClusterChange.ReplicasRemoved old) {
             TopicPartition key = new TopicPartition(old.topic(), old.partition());
             old.brokers()
                     .forEach(id -> removed.computeIfAbsent(id, broker -> new TreeSet<>())
                             .add(key));
         } else if (change instanceof ClusterChange.IsrSet set) {
-            set.partitions().forEach(partition -> changed.add(new TopicPartition(set.topic(), partition.partition())));
+            collect(set.topic(), set.partitions(), Change.METADATA);
         } else if (change instanceof ClusterChange.TopicSet set) {
-            collect(set.topic().name(), set.topic().partitions().values(), false);
+            collect(set.topic().name(), set.topic().partitions().values(), Change.ROLES);
         } else if (change instanceof ClusterChange.PartitionsSet set) {
-            collect(set.topic(), set.partitions(), set.fresh());
+            collect(set.topic(), set.partitions(), set.fresh() ? Change.NEW_PARTITION : Change.ROLES);
         } else if (change instanceof ClusterChange.DeletionRequested requested) {
             TopicImage topic = image.topic(requested.topic());
             if (topic != null) {
-                ledPartitions(topic).forEach(changed::add);
+                collect(topic.name(), topic.partitions().values(), Change.METADATA);
             }
         }
     }
 
-    private void collect(String topic, Collection<PartitionImage> partitions, boolean isNew) {
+    private void collect(String topic, Collection<PartitionImage> partitions, Change change) {
+        Map<Integer, Change> changes = changesOf(topic);
         for (PartitionImage partition : partitions) {
-            TopicPartition key = new TopicPartition(topic, partition.partition());
-            if (hasLeadership(key) && partition.leadership() != null) {
-                changed.add(key);
-                if (isNew) {
-                    fresh.add(key);
-                }
-                if (!image.deleting().contains(topic)) {
-                    partition.replicas().forEach(replica -> addReplica(replica, key));
-                }
+            Change before = changes.get(partition.partition());
+            if (partition.leadership() != null && (before == null || before.compareTo(change) < 0)) {
+                changes.put(partition.partition(), change);
             }
         }
+    }
+
+    private Map<Integer, Change> changesOf(String topic) {
+        return changed.computeIfAbsent(topic, first -> new HashMap<>());
     }
 
     /** A later change of the same delta may have deleted the topic again. */
@@ -129,32 +141,65 @@ final class BrokerUpdates {
         return partition != null && partition.leadership() != null;
     }
 
-    /** All replicas of brokers that are new, or have yet to report which replicas are offline. */
-    private void addAllReplicas() {
-        Set<Integer> brokers = new TreeSet<>(appeared);
-        brokers.addAll(withFailedDir);
-        if (brokers.isEmpty()) {
-            return;
-        }
-        for (TopicImage topic : image.topics().values()) {
-            if (image.deleting().contains(topic.name())) {
-                continue;
-            }
-            for (PartitionImage partition : topic.partitions().values()) {
-                if (partition.leadership() != null) {
-                    TopicPartition key = new TopicPartition(topic.name(), partition.partition());
-                    partition.replicas().stream()
-                            .filter(brokers::contains)
-                            .forEach(replica -> addReplica(replica, key));
-                }
+    /** Describes each partition once, for all brokers that hear of it. */
+    private void describe() {
+        // These brokers are new, or have yet to report which replicas are offline.
+        Set<Integer> needAll = new HashSet<>(appeared);
+        needAll.addAll(withFailedDir);
+        for (String name : needAll.isEmpty()
+                ? changed.keySet()
+                : new TreeSet<>(image.topics().keySet())) {
+            TopicImage topic = image.topic(name);
+            if (topic != null) {
+                describe(topic, changed.getOrDefault(name, Map.of()), needAll);
             }
         }
     }
 
-    private void addReplica(int brokerId, TopicPartition key) {
-        if (image.isLive(brokerId)) {
-            replicas.computeIfAbsent(brokerId, id -> new TreeSet<>()).add(key);
+    private void describe(TopicImage topic, Map<Integer, Change> changes, Set<Integer> needAll) {
+        boolean deleting = image.deleting().contains(topic.name());
+        List<UpdateMetadataPartitionState> ofChanged = new ArrayList<>(changes.size());
+        List<UpdateMetadataPartitionState> ofAll = new ArrayList<>();
+        Map<Integer, List<LeaderAndIsrPartitionState>> byBroker = new TreeMap<>();
+        for (PartitionImage partition : needAll.isEmpty()
+                ? partitionsOf(topic, changes.keySet())
+                : topic.partitions().values()) {
+            Change change = changes.get(partition.partition());
+            if (partition.leadership() == null) {
+                continue;
+            }
+            UpdateMetadataPartitionState state = messages.metadataState(topic.name(), partition, deleting);
+            ofAll.add(state);
+            if (change != null) {
+                ofChanged.add(state);
+            }
+            boolean hasNewRoles = change != null && change != Change.METADATA;
+            for (int replica : partition.replicas()) {
+                if (!deleting && (hasNewRoles || needAll.contains(replica)) && image.isLive(replica)) {
+                    byBroker.computeIfAbsent(replica, first -> new ArrayList<>())
+                            .add(BrokerMessages.role(replica, partition, change == Change.NEW_PARTITION));
+                }
+            }
         }
+        byBroker.forEach((broker, states) -> roles.computeIfAbsent(broker, first -> new ArrayList<>())
+                .add(new LeaderAndIsrTopicState(topic.name(), topic.id(), states)));
+        if (!ofChanged.isEmpty()) {
+            changedStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofChanged));
+        }
+        if (!ofAll.isEmpty()) {
+            allStates.add(new UpdateMetadataTopicState(topic.name(), topic.id(), ofAll));
+        }
+    }
+
+    private static List<PartitionImage> partitionsOf(TopicImage topic, Set<Integer> numbers) {
+        List<PartitionImage> partitions = new ArrayList<>(numbers.size());
+        for (int number : new TreeSet<>(numbers)) {
+            PartitionImage partition = topic.partition(number);
+            if (partition != null) {
+                partitions.add(partition);
+            }
+        }
+        return partitions;
     }
 
     private List<Message> messages() {
@@ -162,20 +207,18 @@ final class BrokerUpdates {
         if (brokersChanged) {
             // First of all: a broker follows only leaders that it knows as live.
             for (BrokerRegistration broker : image.brokers().values()) {
-                result.add(metadata(
-                        broker, appeared.contains(broker.id()) ? messages.topicStates(everything()) : List.of()));
+                result.add(metadata(broker, appeared.contains(broker.id()) ? allStates : List.of()));
             }
         }
         for (BrokerRegistration broker : image.brokers().values()) {
-            NavigableSet<TopicPartition> partitions = replicas.get(broker.id());
-            if (partitions != null) {
-                result.add(new Message(broker, messages.leaderAndIsr(broker, partitions, fresh)));
+            List<LeaderAndIsrTopicState> topics = roles.get(broker.id());
+            if (topics != null) {
+                result.add(new Message(broker, messages.leaderAndIsr(broker, topics)));
             }
         }
-        List<UpdateMetadataTopicState> states = messages.topicStates(changed);
         for (BrokerRegistration broker : image.brokers().values()) {
-            if (!changed.isEmpty() && !appeared.contains(broker.id())) {
-                result.add(metadata(broker, states));
+            if (!changedStates.isEmpty() && !appeared.contains(broker.id())) {
+                result.add(metadata(broker, changedStates));
             }
         }
         removed.forEach((id, partitions) -> {
@@ -214,18 +257,5 @@ final class BrokerUpdates {
 
     private Message metadata(BrokerRegistration broker, List<UpdateMetadataTopicState> states) {
         return new Message(broker, messages.updateMetadata(broker, states));
-    }
-
-    private List<TopicPartition> everything() {
-        return image.topics().values().stream()
-                .flatMap(topic -> ledPartitions(topic).stream())
-                .toList();
-    }
-
-    private static List<TopicPartition> ledPartitions(TopicImage topic) {
-        return topic.partitions().values().stream()
-                .filter(partition -> partition.leadership() != null)
-                .map(partition -> new TopicPartition(topic.name(), partition.partition()))
-                .toList();
     }
 }

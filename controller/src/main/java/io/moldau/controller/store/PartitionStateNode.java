@@ -1,10 +1,10 @@
 package io.moldau.controller.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.protocol.api.TopicPartition;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -17,19 +17,32 @@ public final class PartitionStateNode {
 
     private PartitionStateNode() {}
 
+    /** Without a tree of JSON: there are only numbers, and a failover writes each partition. */
     public static byte[] encode(LeaderAndIsr leadership) {
-        ObjectNode root = Json.versioned(1)
-                .put("leader", leadership.leader())
-                .put("leader_epoch", leadership.leaderEpoch())
-                .put("controller_epoch", leadership.controllerEpoch());
-        root.set("isr", Json.ints(leadership.isr()));
+        StringBuilder json = new StringBuilder(128)
+                .append("{\"version\":1,\"leader\":")
+                .append(leadership.leader())
+                .append(",\"leader_epoch\":")
+                .append(leadership.leaderEpoch())
+                .append(",\"controller_epoch\":")
+                .append(leadership.controllerEpoch());
+        append(json, "isr", leadership.isr());
         if (leadership.recoveryState() != LeaderRecoveryState.RECOVERED) {
-            root.put("leader_recovery_state", leadership.recoveryState().id());
+            json.append(",\"leader_recovery_state\":")
+                    .append(leadership.recoveryState().id());
         }
         if (!leadership.lastInSync().isEmpty()) {
-            root.set(LAST_IN_SYNC, Json.ints(leadership.lastInSync()));
+            append(json, LAST_IN_SYNC, leadership.lastInSync());
         }
-        return Json.bytes(root);
+        return json.append('}').toString().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static void append(StringBuilder json, String field, List<Integer> brokers) {
+        json.append(",\"").append(field).append("\":[");
+        for (int i = 0; i < brokers.size(); i++) {
+            json.append(i == 0 ? "" : ",").append(brokers.get(i).intValue());
+        }
+        json.append(']');
     }
 
     public static LeaderAndIsr decode(TopicPartition partition, StoredNode node) {

@@ -1,9 +1,9 @@
 package io.moldau.controller.store;
 
 import io.moldau.controller.cluster.ConfigEntity;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The paths of nodes: those of a ZooKeeper-mode Kafka cluster, below the chroot of the store. */
@@ -31,8 +31,6 @@ public final class StorePaths {
     /** Kafka has no such node: its {@code /migration} concerns KRaft. */
     public static final String MIGRATION = "/moldau_migration";
 
-    private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,9}");
-
     /** Every node that must exist before all others, parents first. */
     public static final List<String> PERSISTENT = List.of(
             CONSUMERS,
@@ -58,10 +56,13 @@ public final class StorePaths {
 
     /** Whether ZooKeeper accepts this as one part of a path. */
     public static boolean isValidName(String name) {
-        return !List.of("", ".", "..").contains(name)
-                && name.chars()
-                        .noneMatch(c ->
-                                c == '/' || Character.isISOControl(c) || (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0);
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c == '/' || Character.isISOControl(c) || (c >= 0xd800 && c <= 0xf8ff) || c >= 0xfff0) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && !name.equals(".") && !name.equals("..");
     }
 
     public static String broker(int id) {
@@ -70,10 +71,26 @@ public final class StorePaths {
 
     /** The names of nodes that are ids of brokers or partitions; no broker creates other names. */
     public static List<Integer> numbers(List<String> names) {
-        return names.stream()
-                .filter(name -> NUMBER.matcher(name).matches() && Long.parseLong(name) <= Integer.MAX_VALUE)
-                .map(Integer::valueOf)
-                .toList();
+        List<Integer> numbers = new ArrayList<>(names.size());
+        for (String name : names) {
+            if (isNumber(name)) {
+                numbers.add(Integer.valueOf(name));
+            }
+        }
+        return numbers;
+    }
+
+    /** Whether this is an int as a broker writes it, without a sign or leading zeros. */
+    static boolean isNumber(String name) {
+        long value = 0;
+        for (int i = 0; i < name.length(); i++) {
+            char digit = name.charAt(i);
+            value = 10 * value + digit - '0';
+            if (digit < '0' || digit > '9' || value > Integer.MAX_VALUE || (value == 0 && name.length() > 1)) {
+                return false;
+            }
+        }
+        return !name.isEmpty();
     }
 
     public static String topic(String name) {

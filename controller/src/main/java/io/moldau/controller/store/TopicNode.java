@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.protocol.wire.Uuid;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ public record TopicNode(@Nullable Uuid id, Map<Integer, Assignment> assignments)
         for (Map.Entry<String, JsonNode> entry : root.path("partitions").properties()) {
             String key = entry.getKey();
             List<Integer> replicas = Json.intList(what, entry.getValue());
-            if (replicas.isEmpty() || replicas.stream().distinct().count() < replicas.size()) {
+            if (replicas.isEmpty() || new HashSet<>(replicas).size() < replicas.size()) {
                 throw new MalformedNodeException(
                         what + " has a partition without replicas, or with the same one twice");
             }
@@ -68,11 +69,10 @@ public record TopicNode(@Nullable Uuid id, Map<Integer, Assignment> assignments)
      * Accepts only what {@link StorePaths#numbers} accepts: the controller would keep recreating any other partition.
      */
     private static int partitionNumber(String what, String key) {
-        List<Integer> number = StorePaths.numbers(List.of(key));
-        if (number.isEmpty()) {
+        if (!StorePaths.isNumber(key)) {
             throw new MalformedNodeException(what + " has a partition that is no number");
         }
-        return number.get(0);
+        return Integer.parseInt(key);
     }
 
     private static Uuid uuid(String what, String text) {

@@ -4,11 +4,14 @@ import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
 import io.moldau.broker.metadata.TopicMetadata;
-import io.moldau.controller.cluster.BrokerRegistration;
+import io.moldau.controller.cluster.BrokerLists;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** Describes the topics of one metadata image to the clients of one listener, for one version of Metadata. */
@@ -18,14 +21,15 @@ final class TopicDescriber {
     private static final int FIRST_VERSION_WITH_LISTENER_ERROR = 6;
 
     private final MetadataImage image;
-    private final String listener;
+    private final Function<Integer, Boolean> hasListener;
+    private final Map<Integer, Boolean> reachable = new HashMap<>();
     private final int version;
     private final ToIntFunction<String> operations;
 
     /** @param operations the client's authorized operations on a topic */
     TopicDescriber(MetadataImage image, String listener, int version, ToIntFunction<String> operations) {
         this.image = image;
-        this.listener = listener;
+        this.hasListener = id -> image.address(id, listener) != null;
         this.version = version;
         this.operations = operations;
     }
@@ -61,10 +65,9 @@ final class TopicDescriber {
                 .leaderEpoch(partition.leaderEpoch())
                 .replicaNodes(replicas)
                 .isrNodes(isr)
-                .offlineReplicas(partition.replicas().stream()
-                        .filter(id ->
-                                !isReachable(id) || partition.offlineReplicas().contains(id))
-                        .toList())
+                .offlineReplicas(BrokerLists.filter(
+                        partition.replicas(),
+                        id -> !isReachable(id) || partition.offlineReplicas().contains(id)))
                 .build();
     }
 
@@ -81,7 +84,6 @@ final class TopicDescriber {
     }
 
     private boolean isReachable(int brokerId) {
-        BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.endpoint(listener).isPresent();
+        return reachable.computeIfAbsent(brokerId, hasListener);
     }
 }

@@ -14,6 +14,7 @@ import io.moldau.protocol.relations.View;
 import io.moldau.protocol.runtime.Lifetime;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,10 @@ public final class Rules {
     private volatile @Nullable Published published;
     private BooleanSupplier isController = () -> false;
     private @Nullable Sampler sampler;
+
+    /** The live brokers when the last sample was due. */
+    private Set<Integer> live = Set.of();
+
     private volatile RulesConfig config;
 
     /** Whether a sample is scheduled or running. */
@@ -181,8 +186,14 @@ public final class Rules {
             isSampling = false;
             return;
         }
+        Set<Integer> before = live;
+        live = context.metadata().get().brokers().keySet();
         if (!isController.getAsBoolean()) {
             endSampler();
+            scheduleSample(intervalMs);
+            return;
+        } else if (!live.containsAll(before)) {
+            // A failover needs the brokers' loops, and changes most of what they would send.
             scheduleSample(intervalMs);
             return;
         }
