@@ -33,6 +33,7 @@ class KeyTableTest {
                         entry("moldau.audit.verify.reads", "unknown to Kafka"),
                         entry("moldau.log.verify.compressed", "unknown to Kafka"),
                         entry("moldau.authentication.timeout.ms", "unknown to Kafka"),
+                        entry("moldau.ssl.engine", "unknown to Kafka"),
                         entry("moldau.http.client.config", "unknown to Kafka"),
                         entry("moldau.rules.interval.ms", "unknown to Kafka"),
                         entry("moldau.rules.max.rows", "unknown to Kafka"),

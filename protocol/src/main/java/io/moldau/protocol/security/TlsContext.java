@@ -1,9 +1,14 @@
 package io.moldau.protocol.security;
 
 import io.moldau.config.ConfigException;
+import io.moldau.config.Endpoint;
+import io.moldau.config.Settings;
 import io.moldau.config.SslConfig;
 import io.moldau.config.SslConfig.Store;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
@@ -14,10 +19,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -26,6 +33,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and trusted certificates of one end as they were at one moment, and the source of its TLS engines. New
@@ -33,20 +41,46 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class TlsContext {
     /** Any peer can leave a session behind, and the JDK would keep 20,480 of them. */
-    private static final int MAX_CACHED_SESSIONS = 1_000;
+    static final int MAX_CACHED_SESSIONS = 1_000;
 
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "DSA", "SHA256withDSA", "EdDSA", "EdDSA");
 
+    /** The values of {@code moldau.ssl.engine}. */
+    public enum Engine {
+        /** The native engine where it need not verify a signature of the peer, whose type of key it might lack. */
+        AUTO,
+        JDK,
+        /** The native engine also for clients with certificates, and for connections to brokers. */
+        NATIVE;
+
+        /** The choice for one listener of a broker. */
+        public static Engine of(Settings broker, Endpoint listener) {
+            return valueOf(broker.ofListener(listener.listener())
+                    .getString("moldau.ssl.engine")
+                    .toUpperCase(Locale.ROOT));
+        }
+
+        /** Whether a listener with these settings tries the native engine. */
+        public boolean allowsNative(SslConfig listener) {
+            return this == NATIVE || (this == AUTO && listener.clientAuth() == SslConfig.ClientAuth.NONE);
+        }
+    }
+
     private final SslConfig config;
+    private final Engine choice;
     private final byte[] keyFile;
     private final byte[] trustFile;
     private final List<X509Certificate[]> chains = new ArrayList<>();
+    private final List<PrivateKey> privateKeys = new ArrayList<>();
     private final X509TrustManager trust;
     private final SSLContext context;
+    private final @Nullable NativeTls nativeTls;
+    private final String engines;
 
-    private TlsContext(SslConfig config, byte[] keyFile, byte[] trustFile) {
+    private TlsContext(SslConfig config, Engine engine, byte[] keyFile, byte[] trustFile) {
         this.config = config;
+        this.choice = engine;
         this.keyFile = keyFile;
         this.trustFile = trustFile;
         KeyManager[] keys = config.keyStore().isSet() ? checked(config.keyStore(), this::keyManagers) : null;
@@ -60,6 +94,22 @@ public final class TlsContext {
             return created;
         });
         checked("ssl.enabled.protocols, ssl.cipher.suites", this::serverEngine);
+        NativeTls usable = null;
+        String description = "the JDK's engine, because ";
+        if (engine == Engine.JDK) {
+            description += "moldau.ssl.engine is jdk";
+        } else if (!engine.allowsNative(config)) {
+            description += "it asks clients for certificates and moldau.ssl.engine is not native";
+        } else {
+            try {
+                usable = new NativeTls(this, config, privateKeys, chains, trust);
+                description = "the native engine for TLS 1.3, and the JDK's for other clients";
+            } catch (NativeTls.Unsuitable e) {
+                description += e.getMessage();
+            }
+        }
+        this.nativeTls = usable;
+        this.engines = description;
     }
 
     /**
@@ -68,7 +118,12 @@ public final class TlsContext {
      * @throws ConfigException that names the setting or the file that cannot be used
      */
     public static TlsContext load(SslConfig config, StoreReader files) {
-        return new TlsContext(config, read(config.keyStore(), files), read(config.trustStore(), files));
+        return load(config, Engine.JDK, files);
+    }
+
+    /** Like {@link #load(SslConfig, StoreReader)}, for a listener that may use the native engine. */
+    public static TlsContext load(SslConfig config, Engine engine, StoreReader files) {
+        return new TlsContext(config, engine, read(config.keyStore(), files), read(config.trustStore(), files));
     }
 
     /** Like {@link #load} with the stores of {@code changed}; returns this context if their content is unchanged. */
@@ -78,7 +133,7 @@ public final class TlsContext {
         byte[] trusted = read(next.trustStore(), files);
         return next.equals(config) && Arrays.equals(keys, keyFile) && Arrays.equals(trusted, trustFile)
                 ? this
-                : new TlsContext(next, keys, trusted);
+                : new TlsContext(next, choice, keys, trusted);
     }
 
     private static byte[] read(Store store, StoreReader files) {
@@ -106,6 +161,7 @@ public final class TlsContext {
                         .toArray(X509Certificate[]::new);
                 requirePair(key, chain[0]);
                 chains.add(chain);
+                privateKeys.add(key);
             }
         }
         KeyManagerFactory factory = KeyManagerFactory.getInstance(config.keyManagerAlgorithm());
@@ -167,7 +223,30 @@ public final class TlsContext {
         return context;
     }
 
-    /** The engine of an accepted connection. */
+    /** Which engine serves the clients of a listener and, if that is only the JDK's, why; a phrase for the log. */
+    public String engines() {
+        return engines;
+    }
+
+    /**
+     * The handler of an accepted connection. Its removal from a pipeline frees its native memory.
+     *
+     * @param firstRecord what the client has sent so far, which chooses the engine; not consumed
+     * @param handshakes runs the slow steps of the handshake
+     */
+    public SslHandler serverHandler(ByteBuffer firstRecord, ByteBufAllocator allocator, Executor handshakes) {
+        SslHandler handler = nativeTls == null ? null : nativeTls.accept(firstRecord, allocator, handshakes);
+        return handler != null ? handler : new SslHandler(serverEngine(), handshakes);
+    }
+
+    /** Like {@link #serverHandler}, for a connection to a broker; checks its host like {@link #clientEngine}. */
+    public SslHandler clientHandler(String host, int port, ByteBufAllocator allocator, Executor handshakes) {
+        return nativeTls != null && choice == Engine.NATIVE
+                ? nativeTls.dial(host, port, allocator, handshakes)
+                : new SslHandler(clientEngine(host, port), handshakes);
+    }
+
+    /** The JDK's engine for an accepted connection. */
     public SSLEngine serverEngine() {
         SSLEngine engine = configured(context.createSSLEngine(), false);
         switch (config.clientAuth()) {
@@ -179,7 +258,7 @@ public final class TlsContext {
     }
 
     /**
-     * The engine of a connection to a broker, whose certificate must be for {@code host} as the client was given it.
+     * The JDK's engine for a connection to a broker, whose certificate must be for {@code host} as the client was given it.
      */
     public SSLEngine clientEngine(String host, int port) {
         SSLEngine engine = configured(context.createSSLEngine(host, port), true);

@@ -45,7 +45,8 @@ final class ListenerCertificates implements Supplier<TlsContext> {
         this.isInterBroker = isInterBroker;
         this.files = files;
         this.clock = clock;
-        this.current = TlsContext.load(SslConfig.ofListener(broker, listener), files);
+        this.current =
+                TlsContext.load(SslConfig.ofListener(broker, listener), TlsContext.Engine.of(broker, listener), files);
         requireUsable(current);
     }
 
@@ -171,8 +172,9 @@ final class ListenerCertificates implements Supplier<TlsContext> {
         return names;
     }
 
-    /** Logs the certificates that the listener presents. */
+    /** Logs the engine of the listener, and the certificates that it presents. */
     void log() {
+        LOG.info("listener {} uses {}", listener.listener(), current.engines());
         for (X509Certificate certificate : current.certificates()) {
             LOG.atLevel(isValidNow(certificate) ? Level.INFO : Level.WARN)
                     .log(

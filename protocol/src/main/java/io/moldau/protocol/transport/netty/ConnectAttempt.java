@@ -80,7 +80,12 @@ final class ConnectAttempt {
                         NettyTransport.configure(channel, options);
                         channel.pipeline()
                                 .addLast(NettyConnection.of(
-                                        loop, channel, peer, options, handler, tls -> tls.clientEngine(host, port)));
+                                        loop,
+                                        channel,
+                                        peer,
+                                        options,
+                                        handler,
+                                        InetSocketAddress.createUnresolved(host, port)));
                     }
                 })
                 .connect(peer);

@@ -3,7 +3,6 @@ package io.moldau.protocol.transport.netty;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.security.Tls;
-import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.transport.BadFrameException;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
@@ -22,8 +21,6 @@ import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +73,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /**
      * A connection with or without TLS, as the options say.
      *
-     * @param engine creates the engine of this end
+     * @param dialed the broker as the client was given it; null for an accepted connection
      */
     static NettyConnection of(
             NettyLoop loop,
@@ -84,18 +81,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             InetSocketAddress peer,
             ConnectionOptions options,
             ConnectionHandler handler,
-            Function<TlsContext, SSLEngine> engine) {
+            @Nullable InetSocketAddress dialed) {
         Tls tls = options.tls();
         return tls == null
                 ? new NettyConnection(loop, channel, peer, options, handler)
-                : new TlsConnection(
-                        loop,
-                        channel,
-                        peer,
-                        options,
-                        handler,
-                        engine.apply(tls.context().get()),
-                        tls.handshakes());
+                : new TlsConnection(loop, channel, peer, options, handler, tls, dialed);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
-import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.transport.Acceptor;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
@@ -110,8 +109,7 @@ public final class NettyTransport implements Transport {
                 return;
             }
             configure(channel, options);
-            channel.pipeline()
-                    .addLast(NettyConnection.of(loop, channel, peer, options, handler, TlsContext::serverEngine));
+            channel.pipeline().addLast(NettyConnection.of(loop, channel, peer, options, handler, null));
         }
     }
 

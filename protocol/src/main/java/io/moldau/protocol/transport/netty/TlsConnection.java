@@ -1,24 +1,33 @@
 package io.moldau.protocol.transport.netty;
 
-import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.security.AuthenticationException;
+import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.security.auth.x500.X500Principal;
@@ -38,9 +47,19 @@ final class TlsConnection extends NettyConnection {
     /** A peer that does not read must not keep a closed connection open. */
     private static final long CLOSE_NOTIFY_MS = 100;
 
-    private final SSLEngine engine;
-    private final Background handshakes;
+    private static final int HEADER_BYTES = 5;
+    private static final int MAX_RECORD_BYTES = 16 * 1024;
+
+    /** How BoringSSL names an alert of the peer. */
+    private static final Pattern NATIVE_ALERT = Pattern.compile(":(?:SSLV3|TLSV1)_(?:ALERT_)?(\\w+)");
+
+    private final Tls tls;
+    private final @Nullable InetSocketAddress dialed;
     private final TlsOutput output = new TlsOutput();
+
+    /** Null until a client's first record has arrived, which chooses the engine. */
+    private @Nullable SSLEngine engine;
+
     private boolean received;
     private boolean established;
     private boolean writing;
@@ -54,19 +73,37 @@ final class TlsConnection extends NettyConnection {
             InetSocketAddress peer,
             ConnectionOptions options,
             ConnectionHandler handler,
-            SSLEngine engine,
-            Background handshakes) {
+            Tls tls,
+            @Nullable InetSocketAddress dialed) {
         super(loop, channel, peer, options, handler);
-        this.engine = engine;
-        this.handshakes = handshakes;
+        this.tls = tls;
+        this.dialed = dialed;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        SslHandler ssl = new SslHandler(engine, this::compute);
+        ChannelHandler next = dialed == null
+                ? new FirstRecord()
+                : adopt(tls.context()
+                        .get()
+                        .clientHandler(dialed.getHostString(), dialed.getPort(), allocator(), this::compute));
+        context.pipeline().addBefore(context.name(), null, new Ciphertext()).addBefore(context.name(), null, next);
+    }
+
+    private SslHandler adopt(SslHandler ssl) {
+        engine = ssl.engine();
         ssl.setHandshakeTimeoutMillis(0);
         ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
-        context.pipeline().addBefore(context.name(), null, new Ciphertext()).addBefore(context.name(), null, ssl);
+        if (isNative()) {
+            // Netty would keep a buffer for each read of a record that arrives byte by byte.
+            ssl.setCumulator(ByteToMessageDecoder.MERGE_CUMULATOR);
+            ssl.setWrapDataSize(0); // one buffer for all records of a chunk
+        }
+        return ssl;
+    }
+
+    boolean isNative() {
+        return engine instanceof ReferenceCountedOpenSslEngine;
     }
 
     /** Any thread: Netty may begin the next step on the thread of the last. */
@@ -74,21 +111,22 @@ final class TlsConnection extends NettyConnection {
         loop().run(() -> {
             computing++;
             updateAutoRead();
-            handshakes.run(
-                    () -> {
-                        if (channel.isActive()) {
-                            step.run();
-                        }
-                        return true;
-                    },
-                    loop(),
-                    (done, error) -> {
-                        computing--;
-                        if (error != null) {
-                            end(new IOException("too many TLS handshakes at once", error));
-                        }
-                        updateAutoRead();
-                    });
+            tls.handshakes()
+                    .run(
+                            () -> {
+                                if (channel.isActive()) {
+                                    step.run();
+                                }
+                                return true;
+                            },
+                            loop(),
+                            (done, error) -> {
+                                computing--;
+                                if (error != null) {
+                                    end(new IOException("too many TLS handshakes at once", error));
+                                }
+                                updateAutoRead();
+                            });
         });
     }
 
@@ -105,21 +143,22 @@ final class TlsConnection extends NettyConnection {
         }
         if (handshake.isSuccess()) {
             established = true;
+            SSLEngine used = Objects.requireNonNull(engine);
             // Without a cipher suite a renegotiation fails: it would cost much, and could change the peer's identity.
-            if (!engine.getSession().getProtocol().equals("TLSv1.3")) {
-                engine.setEnabledCipherSuites(new String[0]);
+            if (!used.getSession().getProtocol().equals("TLSv1.3")) {
+                used.setEnabledCipherSuites(new String[0]);
             }
-            guarded(() -> handler.onHandshake(peerSubject()));
+            guarded(() -> handler.onHandshake(peerSubject(used)));
             flushSoon();
         } else if (!(handshake.cause() instanceof ClosedChannelException)) {
             end(explained(handshake.cause()));
-        } else if (engine.getUseClientMode()) {
+        } else if (dialed != null) {
             end(new IOException("the broker has closed the connection during the TLS handshake"
                     + (received ? "" : " (does its listener use TLS?)")));
         }
     }
 
-    private @Nullable X500Principal peerSubject() {
+    private static @Nullable X500Principal peerSubject(SSLEngine engine) {
         try {
             return (X500Principal) engine.getSession().getPeerPrincipal();
         } catch (SSLPeerUnverifiedException e) {
@@ -133,11 +172,28 @@ final class TlsConnection extends NettyConnection {
     }
 
     /** In TLS 1.3 a client learns only after its handshake that the broker refuses its certificate. */
-    private static Throwable explained(Throwable thrown) {
+    private Throwable explained(Throwable thrown) {
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        return cause instanceof SSLHandshakeException
-                ? new AuthenticationException("the TLS handshake has failed: " + cause.getMessage())
-                : cause;
+        String failure = isNative() && cause instanceof SSLException
+                ? nativeFailure(cause)
+                : cause instanceof SSLHandshakeException ? String.valueOf(cause.getMessage()) : null;
+        return failure == null ? cause : new AuthenticationException("the TLS handshake has failed: " + failure);
+    }
+
+    /** The JDK's words for a failed handshake, which operators search for; null for other failures. */
+    private static @Nullable String nativeFailure(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        Matcher alert = NATIVE_ALERT.matcher(message);
+        boolean inHandshake = failure instanceof SSLHandshakeException;
+        if (failure.getCause() instanceof CertificateException refusal) {
+            return String.valueOf(refusal.getMessage());
+        } else if (message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
+            return "Empty client certificate chain";
+        } else if (alert.find()
+                && (inHandshake || alert.group(1).matches(".*CERTIFICATE.*|UNKNOWN_CA|HANDSHAKE_FAILURE"))) {
+            return "Received fatal alert: " + alert.group(1).toLowerCase(Locale.ROOT);
+        }
+        return inHandshake ? message : null;
     }
 
     @Override
@@ -195,6 +251,23 @@ final class TlsConnection extends NettyConnection {
         super.channelInactive(context);
     }
 
+    /** Waits for the first record of a client, and makes way for the engine that suits it. */
+    private final class FirstRecord extends ByteToMessageDecoder {
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> unused) {
+            if (isEnded() || bytes.readableBytes() < HEADER_BYTES) {
+                return;
+            }
+            int length = bytes.getUnsignedShort(bytes.readerIndex() + HEADER_BYTES - Short.BYTES);
+            boolean isRecord = bytes.getByte(bytes.readerIndex() + 1) == 3 && length <= MAX_RECORD_BYTES;
+            if (!isRecord || bytes.readableBytes() >= HEADER_BYTES + length) {
+                SslHandler ssl =
+                        tls.context().get().serverHandler(bytes.nioBuffer(), allocator(), TlsConnection.this::compute);
+                context.pipeline().replace(this, null, adopt(ssl));
+            }
+        }
+    }
+
     /** Between the socket and the engine. */
     private final class Ciphertext extends ChannelDuplexHandler {
         @Override
@@ -212,7 +285,7 @@ final class TlsConnection extends NettyConnection {
             if (isEnded()) {
                 bytes.release();
             } else {
-                context.fireChannelRead(onHeap(bytes));
+                context.fireChannelRead(isNative() ? bytes : onHeap(bytes));
             }
         }
 

@@ -2,6 +2,7 @@ package io.moldau.protocol.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -13,6 +14,7 @@ import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.TestAuthority;
 import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.security.TlsContext;
+import io.moldau.protocol.security.TlsContext.Engine;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
@@ -22,10 +24,15 @@ import io.moldau.protocol.transport.LeasedFileRegion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,19 +47,27 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LeakGuard.class)
 @Timeout(300)
+@ParameterizedClass
+@EnumSource(names = {"JDK", "NATIVE"})
 class TlsConnectionTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final Map<String, String> BROKER = TestAuthority.key(AUTHORITY.issue("CN=broker"));
@@ -66,25 +81,50 @@ class TlsConnectionTest {
     private final End server = new End();
     private final End client = new End();
 
+    private final Engine engine;
+
+    TlsConnectionTest(Engine engine) {
+        this.engine = engine;
+    }
+
+    @BeforeEach
+    void needsItsLibrary() {
+        assumeTrue(engine == Engine.JDK || OS.LINUX.isCurrentOs());
+    }
+
     @AfterEach
     void close() {
         background.close();
         group.close();
         assertThat(faults).isEmpty();
+        for (End end : List.of(server, client)) {
+            if (end.ssl != null && end.ssl.engine() instanceof ReferenceCounted memory) {
+                assertThat(memory.refCnt()).isZero();
+            }
+        }
     }
 
     private Tls tls(Map<String, String> key, Map<String, String> more) {
+        return tls(engine, key, more);
+    }
+
+    private Tls tls(Engine engine, Map<String, String> key, Map<String, String> more) {
         Map<String, String> all = new HashMap<>(AUTHORITY.trust());
         all.putAll(key);
         all.putAll(more);
         SslConfig config =
                 SslConfig.ofListener(BrokerConfig.of(all).settings(), new Endpoint("SSL", SecurityProtocol.SSL, "", 0));
-        TlsContext context = TlsContext.load(config, SystemSecurity.INSTANCE);
+        TlsContext context = TlsContext.load(config, engine, SystemSecurity.INSTANCE);
         return new Tls(() -> context, background);
     }
 
     private Tls anonymous() {
         return tls(Map.of(), Map.of());
+    }
+
+    /** Only a broker, which has a key, dials with the native engine. */
+    private Tls broker() {
+        return tls(BROKER, Map.of());
     }
 
     private int listen(@Nullable Tls tls) {
@@ -127,6 +167,91 @@ class TlsConnectionTest {
         }
         server.sent.acquire(2);
         assertThat(server.subject.get()).isEqualTo("CN=alice");
+        assertThat(List.of(server.isNative(), client.isNative()))
+                .containsOnly(engine == Engine.NATIVE && version.equals("TLSv1.3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TLSv1.3, TLS_AES_128_GCM_SHA256",
+        "TLSv1.3, TLS_CHACHA20_POLY1305_SHA256",
+        "TLSv1.2, TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384" // BoringSSL lacks it
+    })
+    void aClientWithOneSuiteOfTheJdkIsServed(String version, String suite) throws Exception {
+        try (SSLSocket socket = socket()) {
+            socket.setEnabledProtocols(new String[] {version});
+            socket.setEnabledCipherSuites(new String[] {suite});
+            socket.getOutputStream().write(new byte[Integer.BYTES]);
+
+            assertThat(server.frames.take()).isEmpty();
+            assertThat(server.isNative()).isEqualTo(engine == Engine.NATIVE && version.equals("TLSv1.3"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rsa2048, true", "ecp384, true", "ed25519, false"})
+    void aListenerServesWithEachTypeOfKey(Algorithm type, boolean isKnown) throws Exception {
+        connect(tls(keyOf(type), Map.of()), anonymous());
+
+        assertThat(client.subject.get()).isEqualTo("CN=" + type);
+        server.subject.get();
+        assertThat(server.isNative()).isEqualTo(engine == Engine.NATIVE && isKnown);
+    }
+
+    private static Map<String, String> keyOf(Algorithm type) {
+        return TestAuthority.key(AUTHORITY.issue(
+                new CertificateBuilder().algorithm(type).subject("CN=" + type).addSanIpAddress("127.0.0.1")));
+    }
+
+    @Test
+    void byDefaultAPeerMayHaveAKeyThatTheNativeEngineLacks() throws Exception {
+        Tls unusual = tls(keyOf(Algorithm.ed25519), Map.of());
+        connect(tls(Engine.AUTO, BROKER, Map.of("ssl.client.auth", "requested")), unusual);
+        assertThat(server.subject.get()).isEqualTo("CN=ed25519");
+
+        End dialing = new End();
+        ConnectionOptions options = ConnectionOptions.defaults().with(tls(Engine.AUTO, BROKER, Map.of()));
+        transport.dial("127.0.0.1", listen(unusual), 240_000, group.loops().get(0), options, dialing);
+        assertThat(dialing.subject.get()).isEqualTo("CN=ed25519");
+    }
+
+    @Test
+    void aSuiteThatIsNotEnabledIsRefused() throws Exception {
+        connect(
+                tls(BROKER, Map.of("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384")),
+                tls(BROKER, Map.of("ssl.cipher.suites", "TLS_AES_128_GCM_SHA256")));
+
+        assertThat(server.closed.get()).hasMessageEndingWith("no cipher suites in common");
+    }
+
+    @Test
+    void aHelloThatArrivesByteByByteIsAnswered() throws Exception {
+        SSLEngine dialing = anonymous().context().get().clientEngine("127.0.0.1", 0);
+        ByteBuffer hello = ByteBuffer.allocate(dialing.getSession().getPacketBufferSize());
+        dialing.wrap(ByteBuffer.allocate(0), hello);
+
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listen(broker()))) {
+            socket.setTcpNoDelay(true);
+            for (hello.flip(); hello.hasRemaining(); ) {
+                socket.getOutputStream().write(hello.get());
+            }
+            assertThat(socket.getInputStream().read()).isEqualTo(hello.get(0));
+            assertThat(server.isNative()).isEqualTo(engine == Engine.NATIVE);
+        }
+        server.closed.get();
+    }
+
+    @Test
+    void aClientUpdatesItsKeys() throws Exception {
+        try (SSLSocket socket = socket()) {
+            for (int i = 0; i < 3; i++) {
+                socket.startHandshake();
+                socket.getOutputStream().write(new byte[Integer.BYTES]);
+                server.frames.take();
+                server.send(Unpooled.wrappedBuffer(new byte[] {7}));
+                assertThat(socket.getInputStream().read()).isEqualTo(7);
+            }
+        }
     }
 
     @Test
@@ -172,9 +297,10 @@ class TlsConnectionTest {
         }
     }
 
-    @Test
-    void aClientRefusesAnUnknownIssuer() throws Exception {
-        connect(tls(STRANGER, Map.of()), anonymous());
+    @ParameterizedTest
+    @ValueSource(strings = {"https", ""})
+    void aClientRefusesAnUnknownIssuer(String hostCheck) throws Exception {
+        connect(tls(STRANGER, Map.of()), tls(BROKER, Map.of("ssl.endpoint.identification.algorithm", hostCheck)));
 
         assertThat(client.closed.get())
                 .isInstanceOf(AuthenticationException.class)
@@ -182,8 +308,17 @@ class TlsConnectionTest {
     }
 
     @Test
+    void aListenerNamesTheAlertOfItsClient() throws Exception {
+        connect(tls(STRANGER, Map.of()), anonymous());
+
+        assertThat(server.closed.get())
+                .isInstanceOf(AuthenticationException.class)
+                .hasMessage("the TLS handshake has failed: Received fatal alert: certificate_unknown");
+    }
+
+    @Test
     void aClientRefusesTheCertificateOfAnotherHost() throws Exception {
-        connect(ofAnotherHost(), anonymous());
+        connect(ofAnotherHost(), broker());
 
         assertThat(client.closed.get())
                 .isInstanceOf(AuthenticationException.class)
@@ -192,7 +327,7 @@ class TlsConnectionTest {
 
     @Test
     void theCheckOfTheHostCanBeSwitchedOff() throws Exception {
-        connect(ofAnotherHost(), tls(Map.of(), Map.of("ssl.endpoint.identification.algorithm", "")));
+        connect(ofAnotherHost(), tls(BROKER, Map.of("ssl.endpoint.identification.algorithm", "")));
 
         assertThat(client.subject.get()).isEqualTo("CN=other");
     }
@@ -209,9 +344,24 @@ class TlsConnectionTest {
         connect(tls(BROKER, MUTUAL), tls(STRANGER, Map.of()));
         client.send(Unpooled.copyInt(0));
 
-        assertThat(server.closed.get()).isInstanceOf(AuthenticationException.class);
+        assertThat(server.closed.get())
+                .isInstanceOf(AuthenticationException.class)
+                .hasMessageEndingWith("Empty client certificate chain");
         assertThat(server.frames).isEmpty();
         assertThat(server.subject).isNotDone();
+    }
+
+    @Test
+    void bothEndsLearnOfARefusedCertificate() throws Exception {
+        Map<String, String> forged = TestAuthority.key(new TestAuthority("authority").issue("CN=alice"));
+        connect(tls(BROKER, MUTUAL), tls(forged, Map.of()));
+
+        assertThat(server.closed.get())
+                .isInstanceOf(AuthenticationException.class)
+                .hasMessageContaining("PKIX");
+        assertThat(client.closed.get())
+                .isInstanceOf(AuthenticationException.class)
+                .hasMessageContaining("Received fatal alert: ");
     }
 
     @Test
@@ -225,7 +375,7 @@ class TlsConnectionTest {
 
     @Test
     void tlsOnAPlainPortIsNamedAtBothEnds() throws Exception {
-        connect(null, anonymous());
+        connect(null, broker());
 
         assertThat(server.closed.get()).hasMessageContaining("the peer speaks TLS");
         assertThat(client.closed.get()).hasMessageContaining("does its listener use TLS?");
@@ -237,6 +387,13 @@ class TlsConnectionTest {
         final CompletableFuture<@Nullable Throwable> closed = new CompletableFuture<>();
         final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
         final Semaphore sent = new Semaphore(0);
+        volatile @Nullable SslHandler ssl;
+
+        boolean isNative() throws Exception {
+            TlsConnection connection = (TlsConnection) opened.get();
+            return CompletableFuture.supplyAsync(connection::isNative, connection.loop())
+                    .get();
+        }
 
         void send(ReferenceCounted... parts) throws Exception {
             Connection connection = opened.get();
@@ -261,6 +418,9 @@ class TlsConnectionTest {
 
         @Override
         public void onClosed(@Nullable Throwable cause) {
+            if (opened.getNow(null) instanceof TlsConnection connection) {
+                ssl = connection.channel.pipeline().get(SslHandler.class);
+            }
             closed.complete(cause);
         }
     }
