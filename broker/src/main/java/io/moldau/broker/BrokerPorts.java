@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
  * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
  * @param conversionThreads convert records for consumers of formats 0 and 1
+ * @param readThreads load old records into the page cache, so that no loop waits for the disk
  * @param quorumThread writes the log of the quorum, and nothing else
  * @param engines starts the Raft engine of a member of the quorum
  * @param givenStore reports on {@code controllerLoop}; null without ZooKeeper: the broker builds the quorum's store
@@ -54,6 +55,7 @@ public record BrokerPorts(
         Background background,
         Background jobThreads,
         Background conversionThreads,
+        Background readThreads,
         Background quorumThread,
         Function<Consensus.Setup, Consensus> engines,
         Transport transport,
@@ -86,6 +88,7 @@ public record BrokerPorts(
                 background,
                 jobThreads,
                 conversionThreads,
+                readThreads,
                 quorumThread,
                 engines,
                 transport,

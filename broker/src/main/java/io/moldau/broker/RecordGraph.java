@@ -42,8 +42,9 @@ final class RecordGraph implements Part {
                         broker::image,
                         replication.quotas().leaders(),
                         config.network(),
-                        ports.conversionThreads()),
-                new ListOffsetsHandler(partitions),
+                        ports.conversionThreads(),
+                        ports.readThreads()),
+                new ListOffsetsHandler(partitions, ports.readThreads()),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions),
                 new WriteTxnMarkersHandler(

@@ -7,6 +7,7 @@ import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.runtime.Alarms;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.sim.disk.SimDisk;
 import io.moldau.sim.runtime.SimClock;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,6 +90,7 @@ public final class SimNode {
     private final SimClock clock;
     private final List<SimDisk> disks;
     private final List<String> refusals = new ArrayList<>();
+    private UnaryOperator<Background> readThreads = UnaryOperator.identity();
     private List<SimDisk> listed;
     private Alarms alarms = new Alarms();
     private int boots = 1;
@@ -236,6 +239,11 @@ public final class SimNode {
         return broker;
     }
 
+    /** Replaces the threads that load old records, from the next start on. */
+    public void changeReadThreads(UnaryOperator<Background> change) {
+        readThreads = change;
+    }
+
     /** Starts the broker on a machine that has power. The start takes virtual time; if it fails, the process ends. */
     public void start() {
         if (process != null || !powered) {
@@ -268,6 +276,7 @@ public final class SimNode {
                 started.background(),
                 started.background(),
                 started.background(),
+                readThreads.apply(started.background()),
                 started.background(),
                 world.quorum()::newEngine,
                 world.network().transport(host(), started, loops),

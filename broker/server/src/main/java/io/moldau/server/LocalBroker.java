@@ -171,6 +171,7 @@ final class LocalBroker implements RunningBroker {
                 loops.background(),
                 loops.jobThreads(),
                 loops.conversionThreads(),
+                loops.readThreads(),
                 loops.quorumThread(),
                 setup -> new MicroRaftConsensus(setup), // a method reference would load the engine in every broker
                 new NettyTransport(loops.networkGroup(), loops.resolver()),

@@ -7,6 +7,7 @@ import io.moldau.broker.log.move.MoveThrottle;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
+import io.moldau.broker.log.segment.ColdRead;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentRange;
@@ -319,6 +320,24 @@ public final class Log {
      */
     public LogSlice beforeEmptyBatches(LogSlice slice) {
         return reader.beforeEmptyBatches(slice);
+    }
+
+    /**
+     * What a read between these offsets may have to wait for, or null if there is nothing to read, or the page cache
+     * presumably has it. Reads no file.
+     */
+    public @Nullable ColdRead coldRead(long offset, long upperOffset) {
+        return reader.coldRead(offset, upperOffset);
+    }
+
+    /**
+     * Work for any thread that loads what {@link #offsetForTimestamp} may have to wait for, or null if there is none.
+     * Reads no file.
+     *
+     * @param timestamp negative for {@link #offsetOfMaxTimestamp}
+     */
+    public @Nullable Runnable coldSearch(long timestamp) {
+        return reader.coldSearch(timestamp);
     }
 
     /**

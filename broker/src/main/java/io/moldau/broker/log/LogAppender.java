@@ -128,6 +128,7 @@ final class LogAppender {
 
     private AppendResult stampAndAppend(RecordBatch batch, int leaderEpoch, TopicConfig config, long nowMs) {
         boolean logAppendTime = stamp(batch, leaderEpoch, config, nowMs);
+        state.segments().appending(batch.sizeInBytes(), nowMs);
         state.append(
                 batch.buffer().slice(batch.position(), batch.sizeInBytes()),
                 rollsBefore(batch, config.segments(), nowMs),
@@ -178,6 +179,7 @@ final class LogAppender {
                 nextOffset = batch.nextOffset();
                 more = walk.next();
             } while (more && !alone && batch.baseOffset() >= nextOffset && hasRoom(batch, count, bytes, limits, nowMs));
+            state.segments().appending(bytes, nowMs);
             state.append(batches.slice(from, bytes), roll, limits, nowMs);
         }
         flushIfDue(config);

@@ -4,10 +4,12 @@ import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchChecksum;
 import io.moldau.broker.log.segment.BatchCursor;
+import io.moldau.broker.log.segment.ColdRead;
 import io.moldau.broker.log.segment.CorruptSegmentException;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
+import io.moldau.broker.log.segment.SegmentExtent;
 import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -69,6 +71,46 @@ final class LogReader {
             cursor.stop();
             state.files().used();
         }
+    }
+
+    /** See {@link Log#coldRead}. */
+    @Nullable
+    ColdRead coldRead(long offset, long upperOffset) {
+        if (offset >= Math.min(upperOffset, state.end()) || isRecent(offset)) {
+            return null;
+        }
+        int index = Math.max(0, segments.floor(offset));
+        SegmentExtent first = segments.get(index).extent();
+        // Compaction may have removed the rest of the first segment.
+        Segment next = segments.after(index);
+        List<SegmentExtent> visited = next == null ? List.of(first) : List.of(first, next.extent());
+        return new ColdRead(context.disk(), context.directory(), visited, offset, upperOffset);
+    }
+
+    /** See {@link Log#coldSearch}. */
+    @Nullable
+    Runnable coldSearch(long timestamp) {
+        if (state.start() == state.end() || isRecent(state.start())) {
+            return null;
+        }
+        List<Segment> searched = segments.all().subList(Math.max(0, segments.floor(state.start())), segments.size());
+        long wanted = timestamp >= 0
+                ? timestamp
+                : searched.stream()
+                        .mapToLong(Segment::knownMaxTimestamp)
+                        .filter(known -> known != Long.MAX_VALUE)
+                        .max()
+                        .orElse(Long.MAX_VALUE);
+        List<SegmentExtent> visited = searched.stream()
+                .filter(segment -> segment.sizeInBytes() > 0 && segment.knownMaxTimestamp() >= wanted)
+                .map(Segment::extent)
+                .toList();
+        var read = new ColdRead(context.disk(), context.directory(), visited, state.start(), state.end());
+        return visited.isEmpty() ? null : () -> read.loadTimestamp(wanted);
+    }
+
+    private boolean isRecent(long offset) {
+        return segments.isRecent(offset, context.clock().wallMs());
     }
 
     /** See {@link Log#readRecords}. */

@@ -9,6 +9,7 @@ package io.moldau.broker.partition;
  * @param logStartOffset the start of a follower's log, or −1
  * @param maxBytes the limit on the returned bytes
  * @param minOneBatch whether to return the first batch even if it is larger than {@code maxBytes} (KIP-74)
+ * @param mayBlock whether to read records that the page cache may lack; if not, the result has a cold slice for them
  */
 public record ReadRequest(
         Reader reader,
@@ -17,9 +18,22 @@ public record ReadRequest(
         int lastFetchedEpoch,
         long logStartOffset,
         int maxBytes,
-        boolean minOneBatch) {
+        boolean minOneBatch,
+        boolean mayBlock) {
 
     private static final long UNKNOWN = -1;
+
+    /** A request that may wait for the disk. */
+    public ReadRequest(
+            Reader reader,
+            long offset,
+            int currentLeaderEpoch,
+            int lastFetchedEpoch,
+            long logStartOffset,
+            int maxBytes,
+            boolean minOneBatch) {
+        this(reader, offset, currentLeaderEpoch, lastFetchedEpoch, logStartOffset, maxBytes, minOneBatch, true);
+    }
 
     /** A consumer's request to a leader. */
     public ReadRequest(long offset, int currentLeaderEpoch, int lastFetchedEpoch, int maxBytes, boolean minOneBatch) {

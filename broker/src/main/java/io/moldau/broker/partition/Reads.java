@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.TimestampedOffset;
+import io.moldau.broker.log.segment.ColdRead;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
 import io.moldau.broker.partition.ReadResult.Throttle;
@@ -137,6 +138,14 @@ public final class Reads {
 
     /** A follower needs the batches without records as well: they hold the state of producers. */
     private static LogSlice slice(Log log, ReadRequest request, long end) {
+        if (request.maxBytes() == 0 && !request.minOneBatch() && request.offset() < end) {
+            // No batch fits, so its header need not come from the disk.
+            return LogSlice.withheld(request.offset());
+        }
+        ColdRead cold = request.mayBlock() ? null : log.coldRead(request.offset(), end);
+        if (cold != null) {
+            return LogSlice.cold(request.offset(), cold);
+        }
         if (!(request.reader() instanceof Reader.Consumer consumer)) {
             return log.read(request.offset(), request.maxBytes(), end, request.minOneBatch());
         }

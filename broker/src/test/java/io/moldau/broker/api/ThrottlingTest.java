@@ -61,7 +61,8 @@ class ThrottlingTest {
             () -> MetadataImage.EMPTY,
             broker.leaderQuota,
             BrokerConfig.of(Map.of()).network(),
-            new SlowConversions());
+            new SlowConversions(),
+            scheduler.background());
     private ServedHandlers served = new ServedHandlers(scheduler, new HeldProduce(), fetches);
 
     /** A conversion that is timed takes a second. */

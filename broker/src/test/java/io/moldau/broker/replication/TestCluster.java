@@ -99,8 +99,9 @@ final class TestCluster {
                                         () -> IMAGE,
                                         broker.leaderQuota,
                                         config.network(),
+                                        scheduler.background(),
                                         scheduler.background()),
-                                new ListOffsetsHandler(broker.partitions())),
+                                new ListOffsetsHandler(broker.partitions(), scheduler.background())),
                         () -> FinalizedFeatures.UNKNOWN,
                         HEAP_BYTES),
                 HEAP_BYTES);

@@ -1,6 +1,7 @@
 package io.moldau.sim.disk;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -9,13 +10,35 @@ final class Inode implements Node {
 
     private static final int ONE_ZERO_TAIL_IN = 4;
 
+    /** Small, so that a small file has many. */
+    private static final int PAGE_BYTES = 64;
+
     private Content content = new Content();
     private Content durable = new Content();
     private final List<Change> unforced = new ArrayList<>();
     private long modifiedMs;
 
+    /** The pages that are not in the page cache. */
+    private final BitSet evicted = new BitSet(0);
+
     Content content() {
         return content;
+    }
+
+    void evict() {
+        evicted.set(0, (content.allocated() + PAGE_BYTES - 1) / PAGE_BYTES);
+    }
+
+    /** Brings a range into the page cache; returns whether a part of it had to come from the disk. */
+    boolean load(long position, int bytes) {
+        if (bytes == 0 || evicted.isEmpty()) {
+            return false;
+        }
+        int first = (int) (position / PAGE_BYTES);
+        int end = (int) ((position + bytes - 1) / PAGE_BYTES) + 1;
+        boolean missed = !evicted.get(first, end).isEmpty();
+        evicted.clear(first, end);
+        return missed;
     }
 
     long modifiedMs() {

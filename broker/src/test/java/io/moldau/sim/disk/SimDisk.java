@@ -67,6 +67,7 @@ public final class SimDisk implements Disk {
     private boolean fatal;
     private boolean failed;
     private boolean observed;
+    private Consumer<String> onMiss = path -> {};
 
     /** Files of which a force has failed, in the life of the present process. */
     private final Set<Inode> unforced = new LinkedHashSet<>();
@@ -244,6 +245,26 @@ public final class SimDisk implements Disk {
         /** The same content for another path. */
         public Copy at(String other) {
             return new Copy(other, node);
+        }
+    }
+
+    /**
+     * Drops the files whose paths contain {@code pathPart} from the page cache.
+     *
+     * @param waits receives the path in each later read that has to wait for the disk, on the reader's thread
+     */
+    public void evict(String pathPart, Consumer<String> waits) {
+        onMiss = waits;
+        for (String path : paths()) {
+            if (path.contains(pathPart) && findNode(path) instanceof Inode file) {
+                file.evict();
+            }
+        }
+    }
+
+    void load(String path, Inode file, long position, int bytes) {
+        if (!observed && file.load(position, bytes)) {
+            onMiss.accept(path);
         }
     }
 

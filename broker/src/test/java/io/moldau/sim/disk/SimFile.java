@@ -32,6 +32,7 @@ final class SimFile implements DiskFile {
         checkOpen();
         disk.check("read", Operation.READ, path);
         int count = (int) Math.max(0, Math.min(into.remaining(), inode.content().size() - position));
+        disk.load(path, inode, position, count);
         byte[] bytes = new byte[count];
         inode.content().read((int) Math.min(position, Integer.MAX_VALUE), bytes, 0, count);
         into.put(bytes);

@@ -51,6 +51,7 @@ final class SimTable implements WritableTable {
         if (position + count > inode.content().size()) {
             throw new EOFException(path + " ends before " + (position + count));
         }
+        disk.load(path, inode, position, count);
         inode.content().read((int) position, field, 0, count);
         return ByteBuffer.wrap(field, 0, count);
     }

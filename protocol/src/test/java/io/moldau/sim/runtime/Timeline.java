@@ -233,6 +233,11 @@ public final class Timeline {
         return true;
     }
 
+    /** Whether the running code is a task of some loop. */
+    public boolean isOnALoop() {
+        return current != null && current.loop != null;
+    }
+
     /** Whether the running code may access the state of a loop. */
     boolean isOn(SimLoop loop) {
         return observing || (current != null && current.loop == loop);

@@ -26,6 +26,7 @@ public enum Rule {
     SURVIVORS_SERVED("an acknowledged record is on a replica's disk, but the leader does not have it"),
     MOVED_LOG_IS_WHOLE("a log differs from what it was in the log directory that it has left"),
     MOVE_ENDS("a move between log directories has not ended, or has left something behind"),
+    FETCH_BLOCKS_NO_LOOP("a loop has waited for the disk to serve old records"),
     HISTORY("the writes and reads of the clients contradict each other"),
 
     // The quorum: the first four are those of Figure 3 of the Raft paper.

@@ -65,6 +65,7 @@ final class RunningBroker {
                 loops.background(),
                 loops.jobThreads(),
                 loops.conversionThreads(),
+                loops.readThreads(),
                 loops.quorumThread(),
                 setup -> {
                     throw new IllegalStateException("an embedded cluster has no quorum");

@@ -58,6 +58,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private final ReplicationQuota leaderQuota;
     private final NetworkConfig network;
     private final Background conversions;
+    private final Background readThreads;
 
     /**
      * @param cluster the cluster's metadata, with the topics' ids and the leaders of partitions that other brokers
@@ -66,6 +67,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
      * @param network has the limit on one response to a consumer ({@code fetch.max.bytes}), and the listeners that
      *     brokers use
      * @param conversions convert records for consumers of formats 0 and 1
+     * @param readThreads load old records into the page cache
      */
     public FetchHandler(
             Partitions partitions,
@@ -73,7 +75,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             Supplier<MetadataImage> cluster,
             ReplicationQuota leaderQuota,
             NetworkConfig network,
-            Background conversions) {
+            Background conversions,
+            Background readThreads) {
+        this.readThreads = readThreads;
         this.conversions = conversions;
         this.partitions = partitions;
         this.sessions = sessions;
@@ -203,8 +207,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         // Followers set their own limit, replica.fetch.response.max.bytes.
         FetchLimits limits =
                 FetchLimits.of(body, ofReplica ? MAX_REPLICA_BYTES : Math.min(quotaBytes, network.maxFetchBytes()));
-        FetchOperation operation =
-                new FetchOperation(request.on(owner.loop()), session, reader, limits, request.quotas(), results -> {
+        FetchOperation operation = new FetchOperation(
+                request.on(owner.loop()), session, reader, limits, request.quotas(), readThreads, results -> {
                     if (isShortOf(limits, results.values())) {
                         sessions.metrics()
                                 .increment(ofReplica ? FetchMetric.EXPIRED_FOLLOWERS : FetchMetric.EXPIRED_CONSUMERS);

@@ -29,6 +29,11 @@ record FetchLimits(int maxWaitMs, int minBytes, int maxBytes) {
                 Math.min(request.maxWaitMs(), MAX_WAIT_MS), Math.min(request.minBytes(), maxBytes), maxBytes);
     }
 
+    /** The bytes that a partition with its own limit may add to those that the response has. */
+    int roomFor(int partitionMaxBytes, int bytesSoFar) {
+        return Math.max(0, Math.min(partitionMaxBytes, maxBytes - bytesSoFar));
+    }
+
     FetchLimits withoutRoom() {
         return new FetchLimits(maxWaitMs, minBytes, 0);
     }

@@ -5,6 +5,7 @@ import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.broker.security.acl.Access;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.util.LinkedHashMap;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * When an earlier shard has used up the limit before that partition was reached, the fetch repeats the round with that
  * partition's shard first.
  *
+ * <p>No loop waits for the disk. A round puts off the reads of records that the page cache may lack. Another thread
+ * loads these, and the next round reads all partitions again, whether or not the loading has succeeded.
+ *
  * <p>Waiting holds no thread: the shards watch their partitions, and the first change makes the operation read again.
  * Every field belongs to the loop on which the operation runs; the hand-over between loops orders the accesses.
  */
@@ -39,6 +43,7 @@ final class FetchOperation {
     private final Reader reader;
     private final FetchLimits limits;
     private final RequestQuotas quotas;
+    private final Background readThreads;
     private final Consumer<Map<FetchTarget, ReadResult>> reply;
 
     /** The latest result of every partition that has been read. */
@@ -58,12 +63,16 @@ final class FetchOperation {
      */
     private boolean reordered;
 
+    /** Whether the cold reads were loaded for the present order of the shards: rounds then put none off. */
+    private boolean loaded;
+
     private int bytes;
     private Loop.@Nullable Timer timer;
 
     /**
      * @param sessionLoop the session's loop
      * @param session not busy
+     * @param readThreads load old records into the page cache
      * @param reply takes the results, and the slices in them, on the session's loop
      */
     FetchOperation(
@@ -72,12 +81,14 @@ final class FetchOperation {
             Reader reader,
             FetchLimits limits,
             RequestQuotas quotas,
+            Background readThreads,
             Consumer<Map<FetchTarget, ReadResult>> reply) {
         this.sessionLoop = sessionLoop;
         this.session = session;
         this.reader = reader;
         this.limits = limits;
         this.quotas = quotas;
+        this.readThreads = readThreads;
         this.reply = reply;
     }
 
@@ -112,10 +123,23 @@ final class FetchOperation {
     }
 
     private void readAgain() {
+        closeSlices();
+        read();
+    }
+
+    private void closeSlices() {
         for (ReadResult result : results.values()) {
             result.slice().close();
         }
-        read();
+    }
+
+    /** Keeps no slice meanwhile: its log may be truncated before the disk answers. */
+    private void loadAndReadAgain(ColdReads cold) {
+        closeSlices();
+        readThreads.run(() -> cold.load(reader, limits), sessionLoop, (loadedBytes, refused) -> {
+            loaded = true;
+            read();
+        });
     }
 
     private void read() {
@@ -134,7 +158,7 @@ final class FetchOperation {
         shardFetch.shard().loop().run(() -> {
             long started = quotas.startWork();
             try {
-                bytes = shardFetch.read(reader, limits, bytes, results);
+                bytes = shardFetch.read(reader, limits, bytes, loaded, results);
             } finally {
                 quotas.endWork(started);
             }
@@ -148,9 +172,15 @@ final class FetchOperation {
     }
 
     private void answerOrWait() {
+        ColdReads cold = ColdReads.of(results, shardFetches);
+        if (cold != null) {
+            loadAndReadAgain(cold);
+            return;
+        }
         ShardFetch passedOver = reordered ? null : passedOver();
         if (passedOver != null) {
             reordered = true;
+            loaded = false;
             session.visitFirst(passedOver);
             readAgain();
         } else if (!mayWait || bytes >= limits.minBytes() || mustAnswerEarly()) {

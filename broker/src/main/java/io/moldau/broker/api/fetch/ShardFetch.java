@@ -69,10 +69,12 @@ final class ShardFetch {
      * Reads every partition that may have changed, within the rest of the limits.
      *
      * @param bytesSoFar the bytes that earlier shards read
+     * @param mayBlock whether to read records that the page cache may lack, instead of returning cold slices
      * @param results receives a result for each partition that is read
      * @return the bytes read so far, including this shard
      */
-    int read(Reader reader, FetchLimits limits, int bytesSoFar, Map<FetchTarget, ReadResult> results) {
+    int read(
+            Reader reader, FetchLimits limits, int bytesSoFar, boolean mayBlock, Map<FetchTarget, ReadResult> results) {
         removed.forEach(this::forget);
         removed.clear();
         dirty.addAll(added);
@@ -82,16 +84,16 @@ final class ShardFetch {
         int bytes = bytesSoFar;
         int slices = 0;
         for (FetchTarget target : inTurn) {
-            ReadResult result = read(target, reader, slices < MAX_SLICES ? limits : limits.withoutRoom(), bytes);
-            slices += result.hasRecords() ? 1 : 0;
+            ReadResult result =
+                    read(target, reader, slices < MAX_SLICES ? limits : limits.withoutRoom(), bytes, mayBlock);
+            slices += result.hasRecords() || result.slice().coldRead() != null ? 1 : 0;
             results.put(target, result);
             bytes += result.slice().sizeInBytes();
         }
         return bytes;
     }
 
-    private ReadResult read(FetchTarget target, Reader reader, FetchLimits limits, int bytesSoFar) {
-        int room = Math.max(0, Math.min(target.maxBytes(), limits.maxBytes() - bytesSoFar));
+    private ReadResult read(FetchTarget target, Reader reader, FetchLimits limits, int bytesSoFar, boolean mayBlock) {
         return read(
                 target.partition(),
                 target.topicId(),
@@ -101,8 +103,9 @@ final class ShardFetch {
                         target.currentLeaderEpoch(),
                         target.lastFetchedEpoch(),
                         target.logStartOffset(),
-                        room,
-                        bytesSoFar == 0));
+                        limits.roomFor(target.maxBytes(), bytesSoFar),
+                        bytesSoFar == 0,
+                        mayBlock));
     }
 
     /** A partition that cannot be read because of a defect must not prevent the others from being read. */

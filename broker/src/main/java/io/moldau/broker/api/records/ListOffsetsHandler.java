@@ -6,6 +6,7 @@ import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.TimestampedOffset;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Reader;
 import io.moldau.broker.security.acl.Permission;
@@ -19,9 +20,11 @@ import io.moldau.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.moldau.protocol.message.ListOffsetsResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
+import io.moldau.protocol.runtime.Background;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -56,8 +59,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     }
 
     private final Partitions partitions;
+    private final Background readThreads;
 
-    public ListOffsetsHandler(Partitions partitions) {
+    /** @param readThreads load into the page cache what a search by timestamp reads */
+    public ListOffsetsHandler(Partitions partitions, Background readThreads) {
+        this.readThreads = readThreads;
         this.partitions = partitions;
     }
 
@@ -97,9 +103,22 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                 denied, ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
         Consumer<List<ListOffsetsPartitionResponse>> respond = answers -> request.respond(response(body, answers));
         if (calls.stream().anyMatch(call -> call.input().readsRecords())) {
-            queries.runOneByOne(partitions, request, calls, respond);
+            queries.runOneByOne(partitions, request, calls, this::load, respond);
         } else {
             queries.run(partitions, request, calls, respond);
+        }
+    }
+
+    /** The search follows even if the loading fails, and reports what is wrong. */
+    private void load(PartitionShard shard, Call<Query> call, Runnable ready) {
+        Partition partition = shard.find(call.partition());
+        Runnable cold = partition == null || !call.input().readsRecords()
+                ? null
+                : partition.log().coldSearch(call.input().partition().timestamp());
+        if (cold == null) {
+            ready.run();
+        } else {
+            readThreads.run(Executors.callable(cold), shard.loop(), (nothing, refused) -> ready.run());
         }
     }
 

@@ -29,6 +29,12 @@ final class PartitionCalls<I, O> {
     /** The call for one partition. */
     record Call<I>(TopicPartition partition, I input) {}
 
+    /** What precedes the call on one partition. */
+    interface Preparation<I> {
+        /** On the partition's loop; runs {@code ready} there, once. */
+        void run(PartitionShard shard, Call<I> call, Runnable ready);
+    }
+
     private final Set<String> deniedTopics;
     private final BiFunction<Partition, I, O> work;
     private final BiFunction<I, ApiException, O> failure;
@@ -59,6 +65,16 @@ final class PartitionCalls<I, O> {
 
     /** Like {@link #run}, for work that may take long: each loop can run other tasks between two partitions. */
     void runOneByOne(Partitions partitions, Request request, List<Call<I>> calls, Consumer<List<O>> done) {
+        runOneByOne(partitions, request, calls, (shard, call, ready) -> ready.run(), done);
+    }
+
+    /** The same with a step before each call that the client may make. */
+    void runOneByOne(
+            Partitions partitions,
+            Request request,
+            List<Call<I>> calls,
+            Preparation<I> preparation,
+            Consumer<List<O>> done) {
         Gather<O> gather = new Gather<>(request.loop(), calls.size(), done);
         for (PartitionShard shard : partitions.shards()) {
             Queue<Integer> indexes = new ArrayDeque<>();
@@ -67,18 +83,29 @@ final class PartitionCalls<I, O> {
                     indexes.add(i);
                 }
             }
-            runNext(request, shard, indexes, calls, gather);
+            runNext(request, shard, indexes, calls, preparation, gather);
         }
     }
 
     private void runNext(
-            Request request, PartitionShard shard, Queue<Integer> indexes, List<Call<I>> calls, Gather<O> gather) {
+            Request request,
+            PartitionShard shard,
+            Queue<Integer> indexes,
+            List<Call<I>> calls,
+            Preparation<I> preparation,
+            Gather<O> gather) {
         Integer index = indexes.poll();
         if (index != null) {
-            shard.loop().execute(() -> {
-                gather.put(index, answer(request, shard, calls.get(index)));
-                runNext(request, shard, indexes, calls, gather);
-            });
+            Call<I> call = calls.get(index);
+            Runnable ready = () -> {
+                gather.put(index, answer(request, shard, call));
+                runNext(request, shard, indexes, calls, preparation, gather);
+            };
+            shard.loop()
+                    .execute(
+                            deniedTopics.contains(call.partition().topic())
+                                    ? ready
+                                    : () -> preparation.run(shard, call, ready));
         }
     }
 

@@ -21,6 +21,16 @@ public interface DiskFile extends Closeable {
      */
     int read(ByteBuffer into, long position) throws IOException;
 
+    /** Brings a range into the page cache, as far as the file has it. Blocks until it is there. */
+    default void load(long position, long bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(bytes, 64 * 1024));
+        for (long done = 0; done < bytes; done += buffer.capacity()) {
+            if (read(buffer.clear(), position + done) < buffer.capacity()) {
+                return;
+            }
+        }
+    }
+
     /**
      * Writes the bytes between the buffer's position and limit, and extends the file if necessary. After a failure, any
      * part of them may have been written.

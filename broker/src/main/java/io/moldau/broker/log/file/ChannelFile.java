@@ -4,9 +4,16 @@ import io.moldau.broker.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** A {@link DiskFile} over a channel's positional calls. */
 final class ChannelFile implements DiskFile {
+    /** Other systems accept a transfer to the null device as well, but do not read the file for it. */
+    private static final boolean TRANSFER_LOADS = "Linux".equals(System.getProperty("os.name"));
+
+    private static final Path NULL_DEVICE = Path.of("/dev/null");
+
     private final String path;
     private final FileChannel channel;
     private final boolean isDurable;
@@ -33,6 +40,21 @@ final class ChannelFile implements DiskFile {
             total += count;
         }
         return total;
+    }
+
+    /** On Linux no byte is copied: {@code sendfile} waits for each page, and the null device drops it. */
+    @Override
+    public void load(long position, long bytes) throws IOException {
+        if (!TRANSFER_LOADS) {
+            DiskFile.super.load(position, bytes);
+            return;
+        }
+        try (FileChannel sink = FileChannel.open(NULL_DEVICE, StandardOpenOption.WRITE)) {
+            long done = 0;
+            for (long count = 1; count > 0 && done < bytes; done += count) {
+                count = channel.transferTo(position + done, bytes - done, sink);
+            }
+        }
     }
 
     @Override

@@ -20,10 +20,11 @@ public final class LogSlice implements AutoCloseable {
     private final int sizeInBytes;
     private final boolean withheld;
     private final boolean beginsEmpty;
+    private final @Nullable ColdRead coldRead;
 
     /** Takes over one reference to the file. */
     LogSlice(SharedFile file, long baseOffset, long position, int sizeInBytes, boolean beginsEmpty) {
-        this(file, baseOffset, position, sizeInBytes, false, beginsEmpty);
+        this(file, baseOffset, position, sizeInBytes, false, beginsEmpty, null);
     }
 
     private LogSlice(
@@ -32,7 +33,9 @@ public final class LogSlice implements AutoCloseable {
             long position,
             int sizeInBytes,
             boolean withheld,
-            boolean beginsEmpty) {
+            boolean beginsEmpty,
+            @Nullable ColdRead coldRead) {
+        this.coldRead = coldRead;
         this.file = file;
         this.baseOffset = baseOffset;
         this.position = position;
@@ -43,12 +46,22 @@ public final class LogSlice implements AutoCloseable {
 
     /** A slice without bytes: there is nothing to read at {@code offset} yet. Closing it does nothing. */
     public static LogSlice empty(long offset) {
-        return new LogSlice(null, offset, 0, 0, false, false);
+        return new LogSlice(null, offset, 0, 0, false, false, null);
     }
 
     /** A slice without bytes, because the next batch is larger than the reader's limit. Closing it does nothing. */
-    static LogSlice withheld(long offset) {
-        return new LogSlice(null, offset, 0, 0, true, false);
+    public static LogSlice withheld(long offset) {
+        return new LogSlice(null, offset, 0, 0, true, false, null);
+    }
+
+    /** A slice without bytes, because the read might wait for the disk. Closing it does nothing. */
+    public static LogSlice cold(long offset, ColdRead read) {
+        return new LogSlice(null, offset, 0, 0, false, false, read);
+    }
+
+    /** What to load before reading again if the slice is {@link #cold}; otherwise null. */
+    public @Nullable ColdRead coldRead() {
+        return coldRead;
     }
 
     /** The base offset of the first batch, which may be below the requested offset. */
@@ -81,7 +94,7 @@ public final class LogSlice implements AutoCloseable {
 
     /** The slice up to a position in its file. The result is closed in place of this slice. */
     public LogSlice upTo(long endPosition) {
-        return new LogSlice(file, baseOffset, position, (int) (endPosition - position), withheld, beginsEmpty);
+        return new LogSlice(file, baseOffset, position, (int) (endPosition - position), withheld, beginsEmpty, null);
     }
 
     /** The position of the slice in {@link #channel()}. */

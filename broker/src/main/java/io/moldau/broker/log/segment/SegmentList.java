@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentList {
     private final ArrayList<Segment> segments;
 
+    /** Null until the first append. */
+    private @Nullable RecentAppends recent;
+
     public SegmentList(List<Segment> segments) {
         this.segments = new ArrayList<>(segments);
     }
@@ -37,6 +40,19 @@ public final class SegmentList {
 
     public void add(Segment segment) {
         segments.add(segment);
+    }
+
+    /** Notes bytes that the active segment is about to get. */
+    public void appending(int bytes, long nowMs) {
+        if (recent == null) {
+            recent = new RecentAppends();
+        }
+        recent.add(active().endOffset(), bytes, nowMs);
+    }
+
+    /** Whether the page cache presumably has all records from an offset on, because they are new. */
+    public boolean isRecent(long offset, long nowMs) {
+        return recent != null && recent.cover(offset, nowMs);
     }
 
     /** The index of the last segment that starts at or before {@code offset}, or -1. */

@@ -50,6 +50,7 @@ class FetchHandlerTest {
                         () -> MetadataImage.EMPTY,
                         broker.leaderQuota,
                         BrokerConfig.of(all).network(),
+                        broker.scheduler.background(),
                         broker.scheduler.background()));
         FetchRequest request = FetchRequest.builder()
                 .replicaState(new ReplicaState(FOLLOWER, -1))
@@ -83,6 +84,7 @@ class FetchHandlerTest {
                 () -> MetadataImage.EMPTY,
                 broker.leaderQuota,
                 BrokerConfig.of(Map.of()).network(),
+                broker.scheduler.background(),
                 broker.scheduler.background());
         return new ServedHandlers(broker.scheduler, broker.controllerLoop, Identity.ANONYMOUS, null, List.of(handler));
     }

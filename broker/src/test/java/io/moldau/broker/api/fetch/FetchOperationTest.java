@@ -47,7 +47,13 @@ class FetchOperationTest {
         FetchSession session =
                 new FetchSession(FetchSessionEpoch.NO_SESSION, Principal.ANONYMOUS, false, false, targets, 0);
         FetchOperation operation = new FetchOperation(
-                fixture.controllerLoop, session, Reader.CONSUMER, limits, RequestQuotas.NONE, all -> {
+                fixture.controllerLoop,
+                session,
+                Reader.CONSUMER,
+                limits,
+                RequestQuotas.NONE,
+                fixture.scheduler.background(),
+                all -> {
                     fixture.controllerLoop.assertOnLoop();
                     replies.add(targets.stream().map(all::get).toArray(ReadResult[]::new));
                 });

@@ -67,6 +67,7 @@ class OldClientsTest {
                             () -> MetadataImage.EMPTY,
                             broker.leaderQuota,
                             BrokerConfig.of(Map.of()).network(),
+                            broker.scheduler.background(),
                             broker.scheduler.background())));
 
     static Stream<Arguments> kinds() {

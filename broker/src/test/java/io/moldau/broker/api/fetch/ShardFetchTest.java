@@ -51,8 +51,14 @@ class ShardFetchTest {
     }
 
     private void fetch(Reader reader, FetchLimits limits) {
-        FetchOperation operation =
-                new FetchOperation(fixture.controllerLoop, session, reader, limits, RequestQuotas.NONE, results -> {
+        FetchOperation operation = new FetchOperation(
+                fixture.controllerLoop,
+                session,
+                reader,
+                limits,
+                RequestQuotas.NONE,
+                fixture.scheduler.background(),
+                results -> {
                     results.forEach((target, result) -> {
                         session.sent(target, result);
                         result.slice().close();

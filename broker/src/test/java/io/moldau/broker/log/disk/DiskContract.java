@@ -65,6 +65,17 @@ public abstract class DiskContract {
     }
 
     @Test
+    void loadingEndsWithTheFileAndChangesNothing() throws IOException {
+        put("x", "hello");
+        try (DiskFile file = disk.open("x", Access.READ)) {
+            file.load(0, 0);
+            file.load(1, 1 << 20);
+            file.load(100, 10);
+        }
+        assertThat(content("x")).isEqualTo("hello");
+    }
+
+    @Test
     void truncationOnlyCuts() throws IOException {
         try (DiskFile file = disk.open("x", Access.WRITE)) {
             file.write(utf8("hello"), 0);

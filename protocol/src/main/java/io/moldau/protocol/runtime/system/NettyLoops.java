@@ -32,6 +32,9 @@ public final class NettyLoops implements AutoCloseable {
     private static final int BACKGROUND_QUEUE = 200_000;
 
     private static final int RESOLVER_QUEUE = 1_000;
+    /** Each fetch of old records occupies one while it waits, and a disk serves many requests at a time. */
+    private static final int MIN_READ_THREADS = 8;
+
     private static final int JOB_THREADS = 2;
     private static final int JOB_QUEUE = 1_000;
 
@@ -46,6 +49,7 @@ public final class NettyLoops implements AutoCloseable {
     private final BackgroundThreads quorumThread;
     private final BackgroundThreads jobThreads;
     private final BackgroundThreads conversionThreads;
+    private final BackgroundThreads readThreads;
 
     /**
      * @param networkLoops at least 1
@@ -60,6 +64,7 @@ public final class NettyLoops implements AutoCloseable {
         this.quorumThread = new BackgroundThreads("quorum-log", 1, BACKGROUND_QUEUE);
         this.resolver = new BackgroundThreads("resolver", 1, RESOLVER_QUEUE);
         this.jobThreads = BackgroundThreads.lowPriority("job", JOB_THREADS, JOB_QUEUE);
+        this.readThreads = new BackgroundThreads("read", Math.max(MIN_READ_THREADS, networkLoops), BACKGROUND_QUEUE);
         this.conversionThreads = new BackgroundThreads(
                 "conversion",
                 conversionThreadCount(networkLoops, Runtime.getRuntime().maxMemory()),
@@ -113,6 +118,11 @@ public final class NettyLoops implements AutoCloseable {
         return conversionThreads;
     }
 
+    /** Threads that load old records into the page cache, so that neither a loop nor an fsync waits for that. */
+    public Background readThreads() {
+        return readThreads;
+    }
+
     /**
      * A thread that resolves host names. Separate from the {@link #background} threads: a connection to another broker
      * must not wait until thousands of logs are created.
@@ -126,6 +136,7 @@ public final class NettyLoops implements AutoCloseable {
     public void close() {
         jobThreads.close();
         conversionThreads.close();
+        readThreads.close();
         background.close();
         quorumThread.close();
         resolver.close();

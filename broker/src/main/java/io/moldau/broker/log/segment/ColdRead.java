@@ -1,0 +1,163 @@
+package io.moldau.broker.log.segment;
+
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.Disk.Access;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.index.IndexPrefix;
+import io.moldau.broker.log.index.OffsetIndex;
+import io.moldau.broker.log.index.TimeIndex;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads into the page cache what a read of old records is going to touch, so that the read does not keep its loop
+ * waiting for the disk. It searches the indexes as {@link SegmentSearch} does, and so touches the same pages.
+ *
+ * <p>It opens the files itself and changes nothing, so any thread may run it, whatever happens to the log meanwhile. At
+ * worst it loads the wrong pages, or none. It ignores errors: the read meets them again, and reports them.
+ */
+public final class ColdRead {
+    private static final Logger LOG = LoggerFactory.getLogger(ColdRead.class);
+
+    private final Disk disk;
+    private final String directory;
+    private final List<SegmentExtent> segments;
+    private final long offset;
+    private final long upperOffset;
+
+    /**
+     * @param segments those that the read may visit, in their order
+     * @param offset the first that is read
+     * @param upperOffset exclusive: the reader sees no record from there on
+     */
+    public ColdRead(Disk disk, String directory, List<SegmentExtent> segments, long offset, long upperOffset) {
+        this.disk = disk;
+        this.directory = directory;
+        this.segments = segments;
+        this.offset = offset;
+        this.upperOffset = upperOffset;
+    }
+
+    /**
+     * Loads what {@link Segment#read} needs with these limits, and the bytes of its slice. Blocks.
+     *
+     * @param withAborted whether the reader needs the aborted transactions as well
+     * @return the size of that slice
+     */
+    public int load(int maxBytes, boolean wholeFirstBatch, boolean withAborted) {
+        var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
+        for (SegmentExtent segment : segments) {
+            try (var files = new Files(segment)) {
+                long end = upperOffset < segment.endOffset() && files.seek(cursor, upperOffset)
+                        ? cursor.position()
+                        : segment.logBytes();
+                if (files.seek(cursor, offset)) {
+                    int room = maxBytes >= cursor.sizeInBytes() ? maxBytes : wholeFirstBatch ? cursor.sizeInBytes() : 0;
+                    int bytes = (int) Math.max(0, Math.min(room, end - cursor.position()));
+                    files.log.load(cursor.position(), bytes);
+                    if (withAborted) {
+                        files.loadAborted(cursor.position() + bytes);
+                    }
+                    return bytes;
+                }
+            } catch (IOException | RuntimeException e) {
+                ignore(segment, e);
+                break;
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Loads what a search for the first record with at least this timestamp needs, up to the batch that claims to have
+     * it. Blocks.
+     */
+    public void loadTimestamp(long timestamp) {
+        var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
+        for (SegmentExtent segment : segments) {
+            try (var files = new Files(segment)) {
+                if (files.seekTimestamp(cursor, timestamp)) {
+                    files.log.load(cursor.position(), cursor.sizeInBytes());
+                    return;
+                }
+            } catch (IOException | RuntimeException e) {
+                ignore(segment, e);
+                return;
+            }
+        }
+    }
+
+    private void ignore(SegmentExtent segment, Exception error) {
+        LOG.debug("Cannot load segment {} of {} in advance", segment.baseOffset(), directory, error);
+    }
+
+    /** The files of one segment. The index is opened by its first use. */
+    private final class Files implements AutoCloseable {
+        private final SegmentExtent segment;
+        private final OffsetIndex offsets;
+        private final DiskFile log;
+
+        Files(SegmentExtent segment) throws IOException {
+            this.segment = segment;
+            this.offsets = IndexPrefix.ofOffsets(
+                    disk, path(SegmentFiles.OFFSET_INDEX), segment.baseOffset(), segment.offsetIndexBytes());
+            this.log = disk.open(path(SegmentFiles.LOG), Access.READ);
+        }
+
+        private String path(String suffix) {
+            return SegmentFiles.path(directory, segment.baseOffset(), suffix);
+        }
+
+        /** Moves the cursor to the first batch that ends at or after an offset; false if there is none. */
+        boolean seek(BatchCursor cursor, long wanted) throws IOException {
+            cursor.start(log, offsets.floorPosition(wanted), segment.logBytes());
+            while (cursor.next()) {
+                if (cursor.batch().lastOffset() >= wanted) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Moves the cursor to the first batch that claims to reach a timestamp; false if there is none. */
+        boolean seekTimestamp(BatchCursor cursor, long timestamp) throws IOException {
+            TimeIndex times = IndexPrefix.ofTimes(
+                    disk, path(SegmentFiles.TIME_INDEX), segment.baseOffset(), segment.timeIndexBytes());
+            boolean more;
+            try {
+                if (times.entries() == 0 && offsets.entries() > 0) {
+                    // Messages of format 0 have no timestamps.
+                    return false;
+                }
+                // A segment learns its largest timestamp from the last entry, which it checks against its batch.
+                seek(cursor, times.lastOffset());
+                more = seek(cursor, Math.max(offset, times.floorOffset(timestamp - 1)));
+            } finally {
+                times.close();
+            }
+            while (more && cursor.batch().maxTimestamp() < timestamp) {
+                more = cursor.next();
+            }
+            return more;
+        }
+
+        /** Loads the aborted transactions, if there are any, and the bound on the offsets of a slice. */
+        void loadAborted(long endPosition) throws IOException {
+            offsets.offsetBoundAt(endPosition);
+            if (segment.transactionIndexBytes() > 0) {
+                try (DiskFile aborted = disk.open(path(SegmentFiles.TXN_INDEX), Access.READ)) {
+                    aborted.load(0, segment.transactionIndexBytes());
+                }
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (log) {
+                offsets.close();
+            }
+        }
+    }
+}
