@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
@@ -87,11 +89,12 @@ final class FastPath implements AutoCloseable {
     /** Arguments: the parts to run. */
     public static void main(String[] args) throws Exception {
         System.out.println("| load | broker CPU s/GB | MB/s | p50 ms | p99 ms |\n|---|---|---|---|---|");
-        for (String part : args.length == 0 ? List.of("single", "replicated", "tls") : List.of(args)) {
+        for (String part : args.length == 0 ? List.of("single", "replicated", "tls", "disk") : List.of(args)) {
             switch (part) {
                 case "single" -> single();
                 case "replicated" -> replicated();
                 case "tls" -> tls();
+                case "disk" -> disk();
                 case "started" -> started();
                 case "compressed" -> compressed();
                 default -> throw new IllegalArgumentException(part + " is no part that fast-path.sh lists");
@@ -142,6 +145,48 @@ final class FastPath implements AutoCloseable {
             bench.warmUp(load);
             bench.produce("TLS 1.3, produce, 1 KB, 16 KB batches", load);
             bench.consume("TLS 1.3, consume", Workload.of(300, KIB, 16), 1);
+        }
+    }
+
+    /** Each run beside the consumer follows one without it, to which its p99 is compared. */
+    private static void disk() throws Exception {
+        Map<MeasuredCluster, OldRecordsReader> readers = new HashMap<>();
+        try (var bench = new FastPath(1, Map.of())) {
+            Workload load = Workload.of(15, KIB, 16).atRate(10);
+            bench.warmUp(Workload.of(300, KIB, 16));
+            Map<MeasuredCluster, String> topics = new HashMap<>();
+            for (MeasuredCluster cluster : bench.clusters) {
+                readers.put(cluster, new OldRecordsReader(cluster, Workload.of(1_500, KIB, 256)));
+                topics.put(cluster, cluster.createTopic(load.partitions(), Map.of()));
+            }
+            Map<Run, Run> alone = new IdentityHashMap<>();
+            Map<Run, Long> diskBytes = new IdentityHashMap<>();
+            List<Round> rounds =
+                    bench.row("1 broker at 10 MB/s, beside a consumer that reads from the disk", cluster -> {
+                        Callable<Run> produce =
+                                () -> cluster.produce(Objects.requireNonNull(topics.get(cluster)), load);
+                        Run usual = produce.call();
+                        var beside =
+                                Objects.requireNonNull(readers.get(cluster)).beside(produce);
+                        alone.put(beside.run(), usual);
+                        diskBytes.put(beside.run(), beside.diskBytes());
+                        return beside.run();
+                    });
+            ToDoubleFunction<Run> p99 = run -> run.latencyMicros().getValueAtPercentile(99) / 1e3;
+            printFigure(
+                    "the same without the consumer, p99 ms",
+                    rounds,
+                    run -> p99.applyAsDouble(Objects.requireNonNull(alone.get(run))));
+            printFigure(
+                    "p99 with the consumer, over p99 without",
+                    rounds,
+                    run -> p99.applyAsDouble(run) / p99.applyAsDouble(Objects.requireNonNull(alone.get(run))));
+            printFigure(
+                    "ms for each MB that the broker reads from the disk meanwhile",
+                    rounds,
+                    run -> run.seconds() * 1e9 / Objects.requireNonNull(diskBytes.get(run)));
+        } finally {
+            readers.values().forEach(OldRecordsReader::close);
         }
     }
 
