@@ -44,6 +44,7 @@ final class FrameDecoder {
 
     private int prefix;
     private int prefixBytes;
+    private int latestFrameBytes;
 
     /** Whether a frame has started: its size is known, and {@link #decodeOne} was called. */
     private boolean receiving;
@@ -97,6 +98,11 @@ final class FrameDecoder {
         return lent;
     }
 
+    /** The size of the frame that has started last; 0 before the first. */
+    int latestFrameBytes() {
+        return latestFrameBytes;
+    }
+
     /** Whether a frame has arrived in part. */
     boolean isReceiving() {
         return receiving;
@@ -139,6 +145,7 @@ final class FrameDecoder {
      */
     void decodeOne() throws BadFrameException {
         receiving = true;
+        latestFrameBytes = prefix;
         while (!input.isEmpty()) {
             ByteBuf bytes = input.peek();
             boolean complete = decodeFrom(bytes);

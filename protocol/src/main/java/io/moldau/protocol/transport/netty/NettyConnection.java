@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link Connection} over one Netty channel, of which it is the last handler. On the channel's loop only.
  *
- * <p>One task flushes everything that is sent during one loop iteration, so that the responses to pipelined requests
+ * <p>One flush follows the reads of the socket, and one task flushes what is sent later in the loop's iteration. So the responses to pipelined requests
  * need one system call.
  */
 @SuppressWarnings(
@@ -224,6 +224,14 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     public void channelRead(ChannelHandlerContext context, Object message) {
         decoder.add((ByteBuf) message);
         decode();
+    }
+
+    /** Sends the answers to what was just read, so that they do not wait until the loop has read all other sockets. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (flushPending) {
+            flush();
+        }
     }
 
     /** Decodes frames while reading is on; the handler of a frame may stop reading or close the connection. */

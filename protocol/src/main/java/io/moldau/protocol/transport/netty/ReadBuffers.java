@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
-/** Lets a socket read into the unfinished frame of its decoder, which saves a copy. On the connection's loop only. */
+/** Chooses where a socket reads to: into the unfinished frame of its decoder, which saves a copy; else into the {@link LoopReadBuffer}; else into a new buffer. On the connection's loop only. */
 @SuppressWarnings("deprecation") // Handle, which the interface demands
 record ReadBuffers(RecvByteBufAllocator usual, FrameDecoder decoder) implements RecvByteBufAllocator {
     @Override
@@ -21,6 +21,10 @@ record ReadBuffers(RecvByteBufAllocator usual, FrameDecoder decoder) implements 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
             ByteBuf room = decoder.lendRoom();
+            if (room == null && decoder.latestFrameBytes() <= LoopReadBuffer.BYTES) {
+                // Of a larger frame, all that this read brings would be copied.
+                room = LoopReadBuffer.borrow();
+            }
             return room != null ? room : super.allocate(allocator);
         }
 

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -159,6 +160,71 @@ class NettyTransportTest {
                 onLoop(connection.loop(), () -> assertThat(seen).isEmpty());
                 connection.loop().execute(() -> connection.setReading(true));
             }
+        }
+    }
+
+    @Test
+    void aFrameThatIsHeldKeepsItsBytesWhileLaterOnesAreRead() throws Exception {
+        LinkedBlockingQueue<ByteBuf> frames = new LinkedBlockingQueue<>();
+        ConnectionHandler holder = new ConnectionHandler() {
+            @Override
+            public void onOpen(Connection connection) {}
+
+            @Override
+            public void onFrame(ByteBuf frame) {
+                frames.add(frame);
+            }
+
+            @Override
+            public void onClosed(@Nullable Throwable cause) {}
+        };
+        try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> holder);
+                Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
+            List<ByteBuf> held = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                socket.getOutputStream().write(new byte[] {0, 0, 0, 1, (byte) i});
+                held.add(Objects.requireNonNull(frames.poll(240, TimeUnit.SECONDS)));
+            }
+            List<Integer> values =
+                    held.stream().map(frame -> (int) frame.getByte(0)).toList();
+            List<Integer> keptAlive =
+                    held.stream().map(NettyTransportTest::bytesKeptAliveBy).toList();
+            held.forEach(ByteBuf::release);
+
+            assertThat(values).containsExactly(0, 1, 2);
+            assertThat(keptAlive).containsOnlyOnce(LoopReadBuffer.BYTES);
+        }
+    }
+
+    private static int bytesKeptAliveBy(ByteBuf slice) {
+        return slice.unwrap() == null ? slice.capacity() : bytesKeptAliveBy(slice.unwrap());
+    }
+
+    @Test
+    void anAnswerIsSentBeforeTheLoopDoesAnythingElse() throws Exception {
+        CompletableFuture<String> first = new CompletableFuture<>();
+        ConnectionHandler answering = new ConnectionHandler() {
+            private final CompletableFuture<Connection> opened = new CompletableFuture<>();
+
+            @Override
+            public void onOpen(Connection connection) {
+                opened.complete(connection);
+            }
+
+            @Override
+            public void onFrame(ByteBuf frame) {
+                opened.join().loop().execute(() -> first.complete("a task"));
+                opened.join().send(List.of(frame), () -> first.complete("the answer"));
+            }
+
+            @Override
+            public void onClosed(@Nullable Throwable cause) {}
+        };
+        try (Listener listener = transport.listen("localhost", 0, 10, OPTIONS, (peer, loop) -> answering);
+                Socket socket = new Socket(InetAddress.getByName("localhost"), listener.port())) {
+            socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 7});
+
+            assertThat(first.get(240, TimeUnit.SECONDS)).isEqualTo("the answer");
         }
     }
 
