@@ -4,7 +4,6 @@ import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.FrameBudget;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +25,7 @@ final class RequestMemory implements FrameBudget {
 
     private final long limitBytes;
     private final Consumer<Loop> onShortage;
-    private final AtomicLong usedBytes = new AtomicLong();
+    private final UsedBytes usedBytes;
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
     private record Waiter(Loop loop, Runnable resume) {}
@@ -39,16 +38,18 @@ final class RequestMemory implements FrameBudget {
         if (limitBytes < 1) {
             throw new IllegalArgumentException("request memory must be positive: " + limitBytes);
         }
-        this.limitBytes = limitBytes;
+        // The hard limit must not overflow.
+        this.limitBytes = Math.min(limitBytes, Long.MAX_VALUE / 4);
+        this.usedBytes = new UsedBytes(this.limitBytes);
         this.onShortage = onShortage;
     }
 
     long usedBytes() {
-        return usedBytes.get();
+        return usedBytes.sum();
     }
 
     long availableBytes() {
-        return Math.max(0, limitBytes - usedBytes.get());
+        return Math.max(0, limitBytes - usedBytes.sum());
     }
 
     /** Whether a connection waits for memory to receive a frame. */
@@ -58,7 +59,7 @@ final class RequestMemory implements FrameBudget {
 
     @Override
     public boolean admits(int frameBytes) {
-        return usedBytes.get() < (isSmall(frameBytes) ? hardLimit(frameBytes) : limitBytes);
+        return usedBytes.isBelow(isSmall(frameBytes) ? hardLimit(frameBytes) : limitBytes);
     }
 
     private static boolean isSmall(int frameBytes) {
@@ -81,7 +82,8 @@ final class RequestMemory implements FrameBudget {
 
     @Override
     public boolean reserve(int frameBytes, int bytes) {
-        if (usedBytes.addAndGet(bytes) <= hardLimit(frameBytes)) {
+        usedBytes.add(bytes);
+        if (usedBytes.isBelow(hardLimit(frameBytes) + 1)) {
             return true;
         }
         release(bytes);
@@ -90,15 +92,12 @@ final class RequestMemory implements FrameBudget {
 
     @Override
     public void release(int bytes) {
-        long used = usedBytes.addAndGet(-bytes);
-        if (used < 0) {
-            throw new IllegalStateException("more request memory released than reserved");
-        }
+        usedBytes.add(-bytes);
         wakeWaiters();
     }
 
     private void wakeWaiters() {
-        while (usedBytes.get() < limitBytes) {
+        while (isShort() && usedBytes.isBelow(limitBytes)) {
             Waiter waiter = waiters.poll();
             if (waiter == null) {
                 return;

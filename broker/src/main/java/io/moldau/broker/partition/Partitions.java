@@ -5,6 +5,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Gather;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,7 +59,11 @@ public final class Partitions {
      * different loops.
      */
     public PartitionShard shardOf(TopicPartition id) {
-        return shards.get(Math.floorMod(id.topic().hashCode() + id.partition(), shards.size()));
+        return shards.get(indexOfShard(id));
+    }
+
+    private int indexOfShard(TopicPartition id) {
+        return Math.floorMod(id.topic().hashCode() + id.partition(), shards.size());
     }
 
     /** Work on one of several partitions, on the loop that owns it. */
@@ -75,26 +80,26 @@ public final class Partitions {
 
     /** Does the work for each partition on its loop, in the order of the list, with one task per loop. */
     public void forEach(List<TopicPartition> ids, ShardWork work) {
-        for (PartitionShard shard : shards) {
-            if (ownsAny(shard, ids)) {
+        // The indexes of each shard form a chain, so that the cost is not that of partitions times loops.
+        int[] first = new int[shards.size()];
+        int[] next = new int[ids.size()];
+        Arrays.fill(first, -1);
+        for (int index = ids.size() - 1; index >= 0; index--) {
+            int owner = indexOfShard(ids.get(index));
+            next[index] = first[owner];
+            first[owner] = index;
+        }
+        for (int owner = 0; owner < first.length; owner++) {
+            PartitionShard shard = shards.get(owner);
+            int start = first[owner];
+            if (start >= 0) {
                 shard.loop().run(() -> {
-                    for (int i = 0; i < ids.size(); i++) {
-                        if (shardOf(ids.get(i)) == shard) {
-                            work.accept(shard, i);
-                        }
+                    for (int index = start; index >= 0; index = next[index]) {
+                        work.accept(shard, index);
                     }
                 });
             }
         }
-    }
-
-    private boolean ownsAny(PartitionShard shard, List<TopicPartition> ids) {
-        for (int i = 0; i < ids.size(); i++) {
-            if (shardOf(ids.get(i)) == shard) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
