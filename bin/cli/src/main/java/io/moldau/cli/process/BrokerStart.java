@@ -61,6 +61,7 @@ public final class BrokerStart implements Callable<Integer> {
                 ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
         BrokerConfig config =
                 BrokerConfig.of(LogDirDefault.apply(container ? ContainerSettings.of(settings) : settings));
+        HeapReturn.start();
         new BrokerRun(console, launcher, LogSetup.Audience.BROKER).run(config, this::announce);
         return 0;
     }
