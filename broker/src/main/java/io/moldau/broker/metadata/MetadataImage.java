@@ -1,5 +1,7 @@
 package io.moldau.broker.metadata;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.SecurityProtocol;
@@ -84,6 +86,11 @@ public record MetadataImage(
         return isComplete ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
     }
 
+    /** The number of partitions; takes a step for each topic. */
+    public int partitionCount() {
+        return topics.values().stream().mapToInt(topic -> topic.partitions().size()).sum();
+    }
+
     /** The live brokers, and those that have a replica; takes a step for each partition. */
     public SortedSet<Integer> brokerIds() {
         SortedSet<Integer> ids = new TreeSet<>(brokers.keySet());
@@ -139,9 +146,11 @@ public record MetadataImage(
         }
         HashPMap<String, TopicMetadata> nextTopics = topics;
         HashPMap<Uuid, String> nextNames = topicNames;
+        // Many partitions have the same brokers, and share their lists.
+        Map<List<Integer>, List<Integer>> lists = new HashMap<>();
         for (UpdateMetadataTopicState state : request.topicStates()) {
             TopicMetadata before = nextTopics.get(state.topicName());
-            TopicMetadata after = merge(before, state);
+            TopicMetadata after = merge(before, state, lists);
             if (before != null && !before.id().equals(after.id())) {
                 nextNames = nextNames.minus(before.id());
             }
@@ -157,7 +166,7 @@ public record MetadataImage(
     }
 
     /** A topic with another id is a different topic and inherits nothing. */
-    private static TopicMetadata merge(@Nullable TopicMetadata before, UpdateMetadataTopicState state) {
+    private static TopicMetadata merge(@Nullable TopicMetadata before, UpdateMetadataTopicState state, Map<List<Integer>, List<Integer>> lists) {
         IntTreePMap<PartitionMetadata> partitions =
                 before == null || !before.mayHave(state.topicId()) ? IntTreePMap.empty() : before.partitions();
         boolean isSame = before != null
@@ -175,8 +184,8 @@ public record MetadataImage(
                                     partition.partitionIndex(),
                                     partition.leader(),
                                     partition.leaderEpoch(),
-                                    List.copyOf(partition.replicas()),
-                                    List.copyOf(partition.isr()),
+                                    lists.computeIfAbsent(partition.replicas(), List::copyOf),
+                                    lists.computeIfAbsent(partition.isr(), List::copyOf),
                                     List.copyOf(partition.offlineReplicas())));
         }
         return new TopicMetadata(state.topicName(), state.topicId(), partitions);

@@ -28,6 +28,15 @@ public record RuleContext(
         Background jobThreads,
         RandomGenerator random,
         long heapBytes) {
+    /** Up to this size of the cluster, samples have the configured interval. */
+    private static final int PARTITIONS_PER_INTERVAL = 5_000;
+
+    /** The time between samples. It grows with a large cluster, so that they take a fixed share of a processor. */
+    long intervalMs() {
+        long partitions = Math.max(PARTITIONS_PER_INTERVAL, metadata.get().partitionCount());
+        return config().intervalMs() * partitions / PARTITIONS_PER_INTERVAL;
+    }
+
     /** The settings in force. */
     RulesConfig config() {
         return configs.get();

@@ -119,7 +119,7 @@ public final class Rules {
                     context.metadata().get().controllerId() == context.brokerId() ? NOT_YET : NOT_CONTROLLER);
         }
         long ageMs = context.nowMs() - latest.sampledAtMs();
-        return ageMs > (long) MAX_AGE_INTERVALS * config.intervalMs()
+        return ageMs > MAX_AGE_INTERVALS * context.intervalMs()
                 ? latest.report().withGap("the last sample is " + ageMs + " ms old")
                 : latest.report();
     }
@@ -181,7 +181,6 @@ public final class Rules {
 
     private void sample() {
         RuleSet sampledRules = rules;
-        int intervalMs = config.intervalMs();
         if (sampledRules == null || !config.isEnabled()) {
             isSampling = false;
             return;
@@ -190,16 +189,17 @@ public final class Rules {
         live = context.metadata().get().brokers().keySet();
         if (!isController.getAsBoolean()) {
             endSampler();
-            scheduleSample(intervalMs);
+            scheduleSample(config.intervalMs());
             return;
         } else if (!live.containsAll(before)) {
             // A failover needs the brokers' loops, and changes most of what they would send.
-            scheduleSample(intervalMs);
+            scheduleSample(context.intervalMs());
             return;
         }
         Sampler current = sampler != null ? sampler : new Sampler(context, local, sampledRules);
         sampler = current;
         long beganMs = context.nowMs();
+        long intervalMs = context.intervalMs();
         current.sample((report, error) -> {
             if (report == null) {
                 context.loop().onContained("the evaluation of the rules", new IllegalStateException(error));

@@ -88,7 +88,7 @@ final class Sampler {
             brokers.forEach((id, broker) -> sample.put(id, broker.take()));
             threads.run(() -> evaluator.evaluate(sample), context.loop(), done);
         });
-        Loop.Timer deadline = context.loop().schedule(context.config().intervalMs(), end);
+        Loop.Timer deadline = context.loop().schedule(context.intervalMs(), end);
         Gather.each(context.loop(), List.copyOf(brokers.entrySet()), this::request, (List<Boolean> all) -> {
             deadline.cancel();
             end.run();

@@ -216,7 +216,7 @@ public final class LogStore {
     /** Whether a directory of a partition belongs to its log or its move, or the store is creating or deleting the log. */
     boolean mayOwn(TopicPartition partition, LogDir dir, String name) {
         Log log = logs.get(partition);
-        return (dir == (log == null ? unopened.get(partition) : log.dir()) && PartitionDirectory.parse(name) != null)
+        return (dir == (log == null ? unopened.get(partition) : log.dir()) && name.equals(PartitionDirectory.nameOf(partition)))
                 || queues.isBusy(partition)
                 || moves.owns(partition, dir, name);
     }
@@ -229,6 +229,12 @@ public final class LogStore {
     /** What the cleaner did last. Any thread. */
     public CleanerState cleaner() {
         return cleaner.state();
+    }
+
+    /** The number of logs. */
+    public int size() {
+        loop.assertOnLoop();
+        return logs.size();
     }
 
     /** Every log. */
@@ -275,7 +281,6 @@ public final class LogStore {
             creation.create(context, topicId, topicConfig, (log, error) -> {
                 if (log != null) {
                     add(log);
-                    dir.highWatermarks().set(partition, 0);
                 } else {
                     placement.removed(dir);
                 }

@@ -30,10 +30,7 @@ public final class StrayFiles {
     /** Changes within this time may leave a directory with the same time of modification. */
     private static final long TIMESTAMP_RESOLUTION_MS = 1_000;
 
-    /** @param partition null if no log and no copy of a move has such a name */
-    private record Candidate(String name, @Nullable TopicPartition partition) {}
-
-    private record Listing(long modifiedMs, long listedMs, List<String> names, List<Candidate> candidates) {}
+    private record Listing(long modifiedMs, long listedMs, List<String> names) {}
 
     private final LogStore store;
     private final Background background;
@@ -80,9 +77,12 @@ public final class StrayFiles {
     }
 
     private Stream<StrayFile> straysIn(LogDir dir, Listing listing) {
-        return listing.candidates().stream()
-                .filter(each -> each.partition() == null || !store.mayOwn(each.partition(), dir, each.name()))
-                .map(each -> new StrayFile(dir.name(), each.name()));
+        return listing.names().stream().filter(name -> isStray(dir, name)).map(name -> new StrayFile(dir.name(), name));
+    }
+
+    private boolean isStray(LogDir dir, String name) {
+        TopicPartition partition = partitionOf(name);
+        return partition == null ? NEVER_IN_USE.matcher(name).matches() : !store.mayOwn(partition, dir, name);
     }
 
     private static List<List<String>> namesIn(Map<LogDir, Listing> listed) {
@@ -107,15 +107,7 @@ public final class StrayFiles {
         }
         List<String> names = disk.list("");
         // Each checkpoint modifies the directory, and leaves the same names.
-        if (before != null && before.names().equals(names)) {
-            return new Listing(modifiedMs, nowMs, before.names(), before.candidates());
-        }
-        List<Candidate> candidates = names.stream()
-                .map(name -> new Candidate(name, partitionOf(name)))
-                .filter(each -> each.partition() != null
-                        || NEVER_IN_USE.matcher(each.name()).matches())
-                .toList();
-        return new Listing(modifiedMs, nowMs, names, candidates);
+        return new Listing(modifiedMs, nowMs, before != null && before.names().equals(names) ? before.names() : names);
     }
 
     private static @Nullable TopicPartition partitionOf(String name) {

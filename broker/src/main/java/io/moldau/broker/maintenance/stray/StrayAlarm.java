@@ -18,6 +18,9 @@ public final class StrayAlarm {
 
     private static final long INTERVAL_MS = 5_000;
 
+    /** A check takes a step for each log, so the interval grows beyond this number of them. */
+    private static final int LOGS_PER_INTERVAL = 5_000;
+
     private final Strays strays;
     private final Alarms alarms;
     private final BooleanSupplier stopping;
@@ -50,8 +53,12 @@ public final class StrayAlarm {
                 report(found.stream().filter(this::isLasting).toList());
                 previous = Set.copyOf(found);
             }
-            strays.loop().schedule(INTERVAL_MS, this::checkRegularly);
+            strays.loop().schedule(intervalMs(), this::checkRegularly);
         });
+    }
+
+    private long intervalMs() {
+        return INTERVAL_MS * Math.max(LOGS_PER_INTERVAL, strays.logCount()) / LOGS_PER_INTERVAL;
     }
 
     /** Brings the alarm up to date after an operator's decision. */

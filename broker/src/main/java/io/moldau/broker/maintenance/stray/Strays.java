@@ -70,6 +70,10 @@ public final class Strays {
         return context.loop();
     }
 
+    int logCount() {
+        return context.store().size();
+    }
+
     /** The log directories whose strays are unknown. */
     public List<String> offlineLogDirs() {
         return context.store().directories().stream()
