@@ -306,8 +306,8 @@ final class Witness {
     /** A directory that misses a count is taken for a restored one, which is safe. */
     private static WitnessFile write(WitnessFile file, List<LogDir> directories) {
         for (LogDir dir : directories) {
-            // They list the logs that the change has created, so the next start notices one that has vanished.
-            dir.writeCheckpoints();
+            // With the logs that the change has created.
+            dir.writeListOfLogs();
             try {
                 file.write(dir.disk());
             } catch (IOException e) {

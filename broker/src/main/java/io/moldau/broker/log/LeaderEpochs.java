@@ -21,7 +21,7 @@ public final class LeaderEpochs {
     /** The offset is unknown. */
     public static final long NO_OFFSET = -1;
 
-    private final List<EpochStart> entries = new ArrayList<>();
+    private final List<EpochStart> entries = new ArrayList<>(0);
 
     LeaderEpochs(List<EpochStart> entries) {
         entries.forEach(entry -> assign(entry.epoch(), entry.startOffset()));

@@ -86,6 +86,7 @@ final class LogDurability {
         this.durableStart = start;
         this.directoryDurable = recoveryPoint > start;
         this.directoryRequested = directoryDurable;
+        context.noteName();
     }
 
     long recoveryPoint() {
@@ -155,6 +156,7 @@ final class LogDurability {
         if (!directoryRequested) {
             directoryRequested = true;
             context.inBackground(
+                    context.dir().syncs().inTurn(context.services().background()),
                     "forcing the directory of",
                     () -> {
                         forceDirectory();
@@ -167,7 +169,7 @@ final class LogDurability {
     private void forceDirectory() throws IOException {
         PartitionMetadataFile.force(context.disk(), context.directory());
         context.disk().syncDirectory(context.directory());
-        context.disk().syncDirectory("");
+        context.syncName();
     }
 
     /** Starts a flush if the unflushed records have reached {@code flush.messages} or {@code flush.ms}. */

@@ -175,6 +175,8 @@ public final class LogLoader {
         long durable = clean ? endOffset : Math.min(endOffset, recoveryPoint);
         context.dir().recoveryPoints().set(context.partition(), durable);
         long highWatermark = context.dir().highWatermarks().get(context.partition(), 0);
+        // The entry lists the log.
+        context.dir().highWatermarks().set(context.partition(), highWatermark);
         boolean epochsChanged = storedEpochs == null || !storedEpochs.equals(epochs.entries());
         return new LoadedLog(
                 segments,

@@ -1,7 +1,5 @@
 package io.moldau.broker.metadata;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.SecurityProtocol;
@@ -17,7 +15,9 @@ import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataPartitionS
 import io.moldau.protocol.message.UpdateMetadataRequest.UpdateMetadataTopicState;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,9 @@ public record MetadataImage(
 
     /** The number of partitions; takes a step for each topic. */
     public int partitionCount() {
-        return topics.values().stream().mapToInt(topic -> topic.partitions().size()).sum();
+        return topics.values().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
     }
 
     /** The live brokers, and those that have a replica; takes a step for each partition. */
@@ -166,7 +168,8 @@ public record MetadataImage(
     }
 
     /** A topic with another id is a different topic and inherits nothing. */
-    private static TopicMetadata merge(@Nullable TopicMetadata before, UpdateMetadataTopicState state, Map<List<Integer>, List<Integer>> lists) {
+    private static TopicMetadata merge(
+            @Nullable TopicMetadata before, UpdateMetadataTopicState state, Map<List<Integer>, List<Integer>> lists) {
         IntTreePMap<PartitionMetadata> partitions =
                 before == null || !before.mayHave(state.topicId()) ? IntTreePMap.empty() : before.partitions();
         boolean isSame = before != null

@@ -27,7 +27,7 @@ final class OffsetWaiters {
      */
     private record Parked(long target, long deadlineMs, Consumer<ErrorCode> reply) {}
 
-    private final Deque<Parked> parked = new ArrayDeque<>();
+    private final Deque<Parked> parked = new ArrayDeque<>(0);
 
     /** Replies with NONE when {@code offset} has reached the target: now or later. */
     void await(long offset, long target, long deadlineMs, Consumer<ErrorCode> reply) {

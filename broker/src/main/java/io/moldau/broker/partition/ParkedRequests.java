@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.log.Log;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.runtime.Loop;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that wait for one partition. Owned by the partition's loop; bounded by the unanswered requests that
@@ -13,10 +14,13 @@ final class ParkedRequests {
     private final Log log;
     private final Acknowledgements acknowledgements;
     private final OffsetWaiters deletions;
-    private final VerificationGuard verifications;
+    private final Loop loop;
     private final FetchWaiters consumers = new FetchWaiters();
     private final FetchWaiters committedConsumers = new FetchWaiters();
     private final FetchWaiters replicas = new FetchWaiters();
+
+    /** Null until this replica gets a batch from a client. */
+    private @Nullable VerificationGuard verifications;
 
     /** The last stable offset when fetches of committed records were last woken. */
     private long notifiedStableOffset;
@@ -25,7 +29,7 @@ final class ParkedRequests {
         this.log = log;
         this.acknowledgements = new Acknowledgements(log);
         this.deletions = new OffsetWaiters();
-        this.verifications = new VerificationGuard(log, loop);
+        this.loop = loop;
         this.notifiedStableOffset = log.lastStableOffset();
     }
 
@@ -40,6 +44,9 @@ final class ParkedRequests {
 
     /** Batches that wait for the coordinators of their transactions. */
     VerificationGuard verifications() {
+        if (verifications == null) {
+            verifications = new VerificationGuard(log, loop);
+        }
         return verifications;
     }
 
@@ -69,7 +76,9 @@ final class ParkedRequests {
 
     /** Answers every request: this replica does not lead any more. */
     void refuseAll() {
-        verifications.refuseAll();
+        if (verifications != null) {
+            verifications.refuseAll();
+        }
         acknowledgements.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         deletions.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         wakeFetches();

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -224,5 +225,56 @@ class ManyLogsTest {
         spread.close();
         spread.open();
         spread.storeLoop.call(() -> assertThat(spread.store().logs()).hasSize(500));
+    }
+
+    @Test
+    void logsThatGetTheirFirstRecordsTogetherShareTheSyncOfTheLogDirectory() {
+        fixture.open();
+        List<Log> logs = IntStream.range(0, 20)
+                .mapToObj(number -> fixture.log(new TopicPartition("many", number)))
+                .toList();
+        disk.recordCalls();
+
+        fixture.run(() -> logs.forEach(log -> log.appendAsLeader(Batches.of(1, 1), EPOCH, fixture.nowMs())));
+        fixture.scheduler.runReady();
+
+        assertThat(syncs()).containsOnlyOnce("sync ").hasSize(2 * logs.size() + 1);
+    }
+
+    @Test
+    void aLogThatIsCreatedAfterASyncOfTheLogDirectoryNeedsAnother() {
+        fixture.open();
+        fixture.append(fixture.log(new TopicPartition("early", 0)), Batches.of(1, 1), EPOCH);
+        fixture.scheduler.runReady();
+        Log late = fixture.log();
+        disk.recordCalls();
+
+        fixture.append(late, Batches.of(1, 1), EPOCH);
+        fixture.scheduler.runReady();
+
+        assertThat(syncs()).contains("sync ");
+    }
+
+    @Test
+    void aNewLogIsNeitherListedNorRead() {
+        fixture.open();
+        disk.recordCalls();
+
+        fixture.log();
+
+        assertThat(disk.calls()).isNotEmpty().noneMatch(call -> call.matches("(list|read|delete) .*"));
+    }
+
+    @Test
+    void aStartOpensNoSegmentOfAnEmptyLog() {
+        fixture.open();
+        fixture.log();
+        disk.processDied();
+        disk.recordCalls();
+
+        Log again = reopened(fixture.bootId);
+
+        assertThat(again.topicId()).isEqualTo(LogFixture.TOPIC_ID);
+        assertThat(disk.calls()).noneMatch(call -> call.matches("(open|delete) topic-0/0.*"));
     }
 }

@@ -78,7 +78,8 @@ final class HeapReturn {
     /** An operator who sets one of the ratios has chosen how the heap shrinks. */
     private static boolean isWanted(HotSpotDiagnosticMXBean jvm) {
         return Stream.of("UseG1GC", "ExplicitGCInvokesConcurrent")
-                        .allMatch(name -> Boolean.parseBoolean(jvm.getVMOption(name).getValue()))
+                        .allMatch(name ->
+                                Boolean.parseBoolean(jvm.getVMOption(name).getValue()))
                 && Stream.of(MIN_FREE, MAX_FREE)
                         .map(name -> jvm.getVMOption(name).getOrigin())
                         .allMatch(origin -> origin == VMOption.Origin.DEFAULT || origin == VMOption.Origin.MANAGEMENT);

@@ -15,7 +15,9 @@ class HeapReturnTest {
         assertThat(heap.isDue(700 * MIB, 300 * MIB, 21)).isTrue();
         assertThat(heap.isDue(400 * MIB, 20 * MIB, 22)).isFalse();
         assertThat(heap.isDue(464 * MIB, 300 * MIB, 23)).as("under steady load").isFalse();
-        assertThat(heap.isDue(600 * MIB, 300 * MIB, 23)).as("after the next burst").isTrue();
+        assertThat(heap.isDue(600 * MIB, 300 * MIB, 23))
+                .as("after the next burst")
+                .isTrue();
     }
 
     @Test

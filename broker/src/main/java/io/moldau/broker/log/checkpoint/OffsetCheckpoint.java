@@ -5,18 +5,19 @@ import io.moldau.protocol.api.TopicPartition;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +37,12 @@ public final class OffsetCheckpoint {
 
     private final Disk disk;
     private final String path;
-    private final Map<TopicPartition, Entry> offsets = new ConcurrentHashMap<>();
+    private final Map<String, Topic> topics = new ConcurrentHashMap<>();
 
-    /** Whether entries have come or gone since {@link #sorted} was made. */
-    private final AtomicBoolean regrouped = new AtomicBoolean(true);
+    /** Counts the entries that have come or gone, and the count that the file shows. */
+    private final AtomicLong regroupings = new AtomicLong();
 
-    /** The entries in the order of the file; owned by the caller that is writing. */
-    private List<Entry> sorted = List.of();
+    private volatile long writtenRegroupings;
 
     private final AtomicBoolean changed = new AtomicBoolean();
 
@@ -52,13 +52,28 @@ public final class OffsetCheckpoint {
     /** Whether one of the callers is writing. */
     private final AtomicBoolean writing = new AtomicBoolean();
 
-    private static final class Entry {
-        private final TopicPartition partition;
-        private volatile long offset;
+    /** The entries of one topic, with their lines: a write formats only the topics that have changed. */
+    private static final class Topic {
+        private final Map<Integer, Long> offsets = new ConcurrentHashMap<>(2);
+        private final AtomicBoolean changed = new AtomicBoolean();
 
-        Entry(TopicPartition partition, long offset) {
-            this.partition = partition;
-            this.offset = offset;
+        // Owned by the caller that is writing.
+        private String lines = "";
+        private int lineCount;
+
+        void format(String name) {
+            if (changed.getAndSet(false)) {
+                var sorted = new TreeMap<>(offsets);
+                var text = new StringBuilder();
+                sorted.forEach((partition, offset) -> text.append(name)
+                        .append(' ')
+                        .append(partition.intValue())
+                        .append(' ')
+                        .append(offset.longValue())
+                        .append('\n'));
+                lines = text.toString();
+                lineCount = sorted.size();
+            }
         }
     }
 
@@ -76,7 +91,7 @@ public final class OffsetCheckpoint {
     public static OffsetCheckpoint load(Disk disk, String path) throws IOException {
         var checkpoint = new OffsetCheckpoint(disk, path);
         try {
-            checkpoint.offsets.putAll(parse(path, WholeFile.readText(disk, path)));
+            parse(path, WholeFile.readText(disk, path)).forEach(checkpoint::put);
         } catch (FileNotFoundException firstStart) {
             LOG.debug("{} has no {} yet", disk.name(), path);
         } catch (MalformedFileException e) {
@@ -85,61 +100,84 @@ public final class OffsetCheckpoint {
         return checkpoint;
     }
 
-    private static Map<TopicPartition, Entry> parse(String path, String text) throws MalformedFileException {
-        var offsets = new HashMap<TopicPartition, Entry>();
-        String topic = "";
+    private static Map<TopicPartition, Long> parse(String path, String text) throws MalformedFileException {
+        var offsets = new HashMap<TopicPartition, Long>();
         for (String entry : CheckpointText.parse(path, text)) {
             String[] fields = CheckpointText.fields(path, entry, 3);
             long partition = CheckpointText.number(path, fields[1]);
             if (partition > Integer.MAX_VALUE) {
                 throw new MalformedFileException(path, "a partition number is too large");
             }
-            topic = topic.equals(fields[0]) ? topic : fields[0]; // neighbours share the name
-            var key = new TopicPartition(topic, (int) partition);
-            offsets.put(key, new Entry(key, CheckpointText.number(path, fields[2])));
+            offsets.put(new TopicPartition(fields[0], (int) partition), CheckpointText.number(path, fields[2]));
         }
         return offsets;
     }
 
     /** The offset of a partition, or {@code missing}. Any thread. */
     public long get(TopicPartition partition, long missing) {
-        Entry entry = offsets.get(partition);
-        return entry == null ? missing : entry.offset;
+        Long offset = find(partition);
+        return offset == null ? missing : offset;
+    }
+
+    private @Nullable Long find(TopicPartition partition) {
+        Topic topic = topics.get(partition.topic());
+        return topic == null ? null : topic.offsets.get(partition.partition());
     }
 
     /** A copy of the partitions that have an entry. */
     public Set<TopicPartition> partitions() {
-        return new HashSet<>(offsets.keySet());
+        Set<TopicPartition> all = new HashSet<>();
+        topics.forEach(
+                (name, topic) -> topic.offsets.keySet().forEach(number -> all.add(new TopicPartition(name, number))));
+        return all;
     }
 
     /** Sets the offset of a partition. Any thread. */
     public void set(TopicPartition partition, long offset) {
-        Entry entry = offsets.get(partition);
-        if (entry == null) {
-            offsets.put(partition, new Entry(partition, offset));
-            onRegrouped();
-        } else if (entry.offset != offset) {
-            entry.offset = offset;
-            changed.set(true);
+        Long before = find(partition);
+        if (before == null || before != offset) {
+            put(partition, offset);
+            onChange(before == null);
         }
     }
 
-    private void onRegrouped() {
-        regrouped.set(true);
+    private void put(TopicPartition partition, long offset) {
+        topics.compute(partition.topic(), (name, known) -> {
+            Topic topic = known == null ? new Topic() : known;
+            topic.offsets.put(partition.partition(), offset);
+            topic.changed.set(true);
+            return topic;
+        });
+    }
+
+    private void onChange(boolean isRegrouped) {
+        if (isRegrouped) {
+            regroupings.incrementAndGet();
+        }
         changed.set(true);
     }
 
     /** Removes the entry of a partition. Any thread. */
     public void remove(TopicPartition partition) {
-        if (offsets.remove(partition) != null) {
-            onRegrouped();
+        if (find(partition) != null) {
+            topics.computeIfPresent(partition.topic(), (name, topic) -> {
+                topic.offsets.remove(partition.partition());
+                topic.changed.set(true);
+                return topic.offsets.isEmpty() ? null : topic;
+            });
+            onChange(true);
         }
     }
 
     /** Removes the entries of all other partitions. Any thread. */
     public void retain(Set<TopicPartition> partitions) {
-        if (offsets.keySet().retainAll(partitions)) {
-            onRegrouped();
+        partitions().stream().filter(each -> !partitions.contains(each)).forEach(this::remove);
+    }
+
+    /** Like {@link #writeIfChanged}, but only if the file may lack a partition, or have one too many. */
+    public void writeIfRegrouped() throws IOException {
+        if (regroupings.get() != writtenRegroupings) {
+            writeIfChanged();
         }
     }
 
@@ -185,15 +223,17 @@ public final class OffsetCheckpoint {
         if (!changed.getAndSet(false)) {
             return;
         }
-        if (regrouped.getAndSet(false)) {
-            sorted = new ArrayList<>(offsets.values());
-            sorted.sort(Comparator.comparing(entry -> entry.partition));
+        long seen = regroupings.get();
+        List<String> parts = new ArrayList<>(List.of(""));
+        int count = 0;
+        for (Map.Entry<String, Topic> each : new TreeMap<>(topics).entrySet()) {
+            Topic topic = each.getValue();
+            topic.format(each.getKey());
+            parts.add(topic.lines);
+            count += topic.lineCount;
         }
-        StringBuilder text = CheckpointText.header(sorted.size());
-        for (Entry entry : sorted) {
-            text.append(entry.partition.topic()).append(' ').append(entry.partition.partition());
-            text.append(' ').append(entry.offset).append('\n');
-        }
-        WholeFile.replaceText(disk, path, text.toString());
+        parts.set(0, CheckpointText.header(count).toString());
+        WholeFile.replaceText(disk, path, parts);
+        writtenRegroupings = seen;
     }
 }

@@ -37,6 +37,9 @@ public final class LogContext {
 
     private boolean closed;
 
+    /** See {@link DirectorySyncs#mark}. */
+    private volatile long nameMark = Long.MAX_VALUE;
+
     private @Nullable Runnable onIdle;
 
     /** The starts of the tasks that wait for {@link #resumeTasks}, or null if tasks start at once. */
@@ -108,6 +111,17 @@ public final class LogContext {
     /** Switches to a log directory that has the same files, while tasks are held and the log's files are closed. */
     public void moveTo(LogDir target) {
         dir = target;
+        noteName();
+    }
+
+    /** Notes that the partition's directory has its name in the log directory. */
+    public void noteName() {
+        nameMark = dir.syncs().mark();
+    }
+
+    /** Makes that name durable, unless another log has done so since. Blocks. */
+    public void syncName() throws IOException {
+        dir.syncs().syncNames(nameMark);
     }
 
     /**
@@ -117,7 +131,12 @@ public final class LogContext {
      * @param done receives the result on the loop, or null after an error
      */
     public <T> void inBackground(String operation, Callable<T> work, Consumer<@Nullable T> done) {
-        attempt(work, (result, error) -> {
+        inBackground(services.background(), operation, work, done);
+    }
+
+    /** Runs such work on the given threads. */
+    public <T> void inBackground(Background threads, String operation, Callable<T> work, Consumer<@Nullable T> done) {
+        attempt(threads, work, (result, error) -> {
             if (error instanceof IOException e) {
                 dir.fail(operation + " " + partition, e);
             } else if (error instanceof RejectedExecutionException) {

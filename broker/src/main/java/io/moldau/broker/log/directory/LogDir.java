@@ -33,6 +33,7 @@ public final class LogDir {
     private static final long UNKNOWN = -1;
 
     private final Disk disk;
+    private final DirectorySyncs syncs;
     private final OffsetCheckpoint recoveryPoints;
     private final OffsetCheckpoint logStartOffsets;
     private final OffsetCheckpoint highWatermarks;
@@ -58,6 +59,7 @@ public final class LogDir {
      */
     public LogDir(Disk disk, Consumer<LogDirFailure> onFailure) throws IOException {
         this.disk = disk;
+        this.syncs = new DirectorySyncs(disk);
         this.onFailure = onFailure;
         this.recoveryPoints = OffsetCheckpoint.load(disk, OffsetCheckpoint.RECOVERY_POINTS);
         this.logStartOffsets = OffsetCheckpoint.load(disk, OffsetCheckpoint.LOG_START_OFFSETS);
@@ -69,6 +71,7 @@ public final class LogDir {
     /** A directory that could not be opened: it is offline from the start, and which logs it holds is unknown. */
     public LogDir(Disk disk, LogDirFailure whyNotOpened) {
         this.disk = disk;
+        this.syncs = new DirectorySyncs(disk);
         this.onFailure = later -> {};
         this.recoveryPoints = OffsetCheckpoint.empty(disk, OffsetCheckpoint.RECOVERY_POINTS);
         this.logStartOffsets = OffsetCheckpoint.empty(disk, OffsetCheckpoint.LOG_START_OFFSETS);
@@ -85,6 +88,10 @@ public final class LogDir {
 
     public Disk disk() {
         return disk;
+    }
+
+    public DirectorySyncs syncs() {
+        return syncs;
     }
 
     public OffsetCheckpoint recoveryPoints() {
@@ -262,6 +269,20 @@ public final class LogDir {
         }
         try {
             writeAll();
+        } catch (IOException e) {
+            fail("writing checkpoints", e);
+        }
+    }
+
+    /**
+     * Writes the checkpoint of the high watermarks if logs have come or gone. It lists every log, so the next start
+     * notices one that has vanished. Blocks; never call it on a loop.
+     */
+    public void writeListOfLogs() {
+        try {
+            if (isOnline()) {
+                highWatermarks.writeIfRegrouped();
+            }
         } catch (IOException e) {
             fail("writing checkpoints", e);
         }

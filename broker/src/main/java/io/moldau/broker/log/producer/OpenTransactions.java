@@ -1,5 +1,8 @@
 package io.moldau.broker.log.producer;
 
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -10,17 +13,25 @@ import java.util.TreeSet;
 final class OpenTransactions {
     static final long NONE = Long.MAX_VALUE;
 
-    private final TreeSet<Long> undecided = new TreeSet<>();
+    // Both are empty and immutable until the first transaction: most partitions never have one.
+    private NavigableSet<Long> undecided = Collections.emptyNavigableSet();
 
     /** From first offset to the offset of the marker. */
-    private final TreeMap<Long, Long> unreplicated = new TreeMap<>();
+    private NavigableMap<Long, Long> unreplicated = Collections.emptyNavigableMap();
+
+    private boolean isUsed;
 
     void begin(long firstOffset) {
+        if (!isUsed) {
+            isUsed = true;
+            undecided = new TreeSet<>();
+            unreplicated = new TreeMap<>();
+        }
         undecided.add(firstOffset);
     }
 
     /**
-     * Ends a transaction.
+     * Ends a transaction that has begun.
      *
      * @return the first undecided offset, whether or not the marker is replicated
      */
@@ -47,7 +58,9 @@ final class OpenTransactions {
     }
 
     void clear() {
-        undecided.clear();
-        unreplicated.clear();
+        if (isUsed) {
+            undecided.clear();
+            unreplicated.clear();
+        }
     }
 }

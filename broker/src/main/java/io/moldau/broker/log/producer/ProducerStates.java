@@ -25,7 +25,7 @@ public final class ProducerStates {
     private final int maxProducers;
 
     /** By producer id, in the order of their last batches. */
-    private final Map<Long, ProducerEntry> producers = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, ProducerEntry> producers = new LinkedHashMap<>(2, 0.75f, true);
 
     private final OpenTransactions transactions = new OpenTransactions();
 

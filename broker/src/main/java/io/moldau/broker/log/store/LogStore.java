@@ -216,7 +216,8 @@ public final class LogStore {
     /** Whether a directory of a partition belongs to its log or its move, or the store is creating or deleting the log. */
     boolean mayOwn(TopicPartition partition, LogDir dir, String name) {
         Log log = logs.get(partition);
-        return (dir == (log == null ? unopened.get(partition) : log.dir()) && name.equals(PartitionDirectory.nameOf(partition)))
+        return (dir == (log == null ? unopened.get(partition) : log.dir())
+                        && name.equals(PartitionDirectory.nameOf(partition)))
                 || queues.isBusy(partition)
                 || moves.owns(partition, dir, name);
     }

@@ -95,7 +95,8 @@ final class StoreCleaner {
 
     private static Optional<Candidate> candidate(Log log, long nowMs) {
         TopicConfig.Compaction rules = log.config().compaction();
-        CleanableRange range = log.mayRemoveRecords() ? log.compaction().cleanableRange(rules, nowMs) : null;
+        CleanableRange range =
+                rules.enabled() && log.mayRemoveRecords() ? log.compaction().cleanableRange(rules, nowMs) : null;
         return range != null && range.isDue(rules) ? Optional.of(new Candidate(log, range.ratio())) : Optional.empty();
     }
 

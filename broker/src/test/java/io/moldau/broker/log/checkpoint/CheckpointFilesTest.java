@@ -199,4 +199,26 @@ class CheckpointFilesTest {
         assertThat(new ShutdownMarker(false, "a").endOfLastRun("b")).isEqualTo(LastShutdown.CRASHED);
         assertThat(new ShutdownMarker(false, null).endOfLastRun("b")).isEqualTo(LastShutdown.CRASHED);
     }
+
+    @Test
+    void theListOfPartitionsIsWrittenOnlyWhenOneComesOrGoes() throws IOException {
+        var first = new TopicPartition("b", 0);
+        OffsetCheckpoint checkpoint = OffsetCheckpoint.load(disk, OFFSETS);
+        checkpoint.set(first, 5);
+        checkpoint.writeIfRegrouped();
+        checkpoint.set(first, 6);
+        checkpoint.writeIfRegrouped();
+        assertThat(text(OFFSETS)).isEqualTo("0\n1\nb 0 5\n");
+
+        checkpoint.remove(first);
+        checkpoint.set(first, 1);
+        checkpoint.set(new TopicPartition("a", 0), 2);
+        checkpoint.writeIfRegrouped();
+        assertThat(text(OFFSETS)).isEqualTo("0\n2\na 0 2\nb 0 1\n");
+
+        OffsetCheckpoint again = OffsetCheckpoint.load(disk, OFFSETS);
+        again.remove(first);
+        again.writeIfRegrouped();
+        assertThat(text(OFFSETS)).isEqualTo("0\n1\na 0 2\n");
+    }
 }

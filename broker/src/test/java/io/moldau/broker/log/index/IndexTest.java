@@ -145,4 +145,16 @@ class IndexTest {
         TimeIndex zeros = TimeIndex.load(disk, "t.timeindex", 100, 1000);
         assertThat(zeros.isPlausible(100)).isFalse();
     }
+
+    /** A file system takes the length of a sparse file for its content, and would allocate no page before a write. */
+    @Test
+    void theHoleOfACreatedIndexIsCutBeforeItIsMapped() throws IOException {
+        var index = new OffsetIndex(disk, "o", ".index", 100, 1000);
+        index.create();
+        disk.recordCalls();
+
+        index.reserve(1);
+
+        assertThat(disk.calls()).contains("truncate o.index");
+    }
 }
