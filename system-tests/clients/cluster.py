@@ -13,6 +13,7 @@ JAR = os.path.join(ROOT, "bin", "target", "moldau.jar")
 ZOOKEEPER = "org.apache.zookeeper.server.ZooKeeperServerMain"
 SETTINGS = {
     "zookeeper.session.timeout.ms": 30000,
+    "moldau.broker.hang.timeout.ms": 0,  # on a busy machine a broker is silent for seconds
     "zookeeper.connection.timeout.ms": HANG_S * 1000,  # on a busy machine ZooKeeper may start after the brokers
     "offsets.topic.replication.factor": 3,
     "offsets.topic.num.partitions": 5,

@@ -211,7 +211,12 @@ public final class Broker {
         metadata.listen(image -> logs.witness().count());
         relations.rules().start(membership, control.controller());
         BrokerNode node = new BrokerNode(
-                advertised(), config.rack(), ports.jmxPort(), ports.clock().wallMs(), lostWrites);
+                        advertised(),
+                        config.rack(),
+                        ports.jmxPort(),
+                        ports.clock().wallMs(),
+                        lostWrites)
+                .withHangTimeout(config.hangTimeoutMs());
         Registration registration = new Registration(id(), ports, membership, metadata);
         CompletableFuture<Void> registered =
                 registration.begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites);
@@ -245,8 +250,8 @@ public final class Broker {
     private CompletableFuture<Void> closeLogs() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         logs.close(() -> {
-            control.controllerChannel().close();
             membership.leave();
+            control.close();
             ports.store().close();
             LOG.info("broker {} stopped cleanly", id());
             stopped.complete(null);

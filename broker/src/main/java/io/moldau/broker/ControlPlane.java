@@ -42,6 +42,7 @@ import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
+import io.moldau.controller.active.HangWatch;
 import io.moldau.controller.policy.LeaderPolicy;
 import io.moldau.controller.publish.NetworkChannel;
 import io.moldau.controller.publish.Publisher;
@@ -57,6 +58,7 @@ import io.moldau.protocol.transport.client.RpcOptions;
 import io.moldau.protocol.wire.Uuid;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -78,6 +80,7 @@ final class ControlPlane implements Part {
     private final Partitions partitions;
     private final ControllerRequests controllerRequests;
     private final NetworkChannel otherBrokers;
+    private final Optional<HangWatch> hangs;
     private final Controller controller;
     private final ControllerChannel controllerChannel;
     private final IsrChanges isrChanges;
@@ -99,6 +102,10 @@ final class ControlPlane implements Part {
         this.partitions = partitions;
         this.controllerRequests = new ControllerRequests(id, ports.controllerLoop(), ports.store(), metadata, replicas);
         this.otherBrokers = new NetworkChannel(dialer, listener);
+        this.hangs = config.hangTimeoutMs() > 0
+                ? Optional.of(new HangWatch(
+                        id, config.hangTimeoutMs(), config.sessionTimeoutMs(), ports.store(), dialer, listener))
+                : Optional.empty();
         this.controller = new Controller(
                 new ControllerContext(
                         ports.store(),
@@ -114,7 +121,8 @@ final class ControlPlane implements Part {
                         growingTopics(config.topicCreation()),
                         ports.alarms(),
                         this::kafkaHasNoId),
-                config.topicCreation().deletable());
+                config.topicCreation().deletable(),
+                hangs);
         this.alterPartition = new AlterPartitionHandler(controller);
         this.allocateProducerIds = new AllocateProducerIdsHandler(controller);
         this.controlledShutdown = new ControlledShutdownHandler(controller);
@@ -161,6 +169,17 @@ final class ControlPlane implements Part {
     /** This broker has registered, and its metadata has the registration. */
     void onRegistered() {
         controllerRequests.onRegistered();
+    }
+
+    /** Whether the partitions of this broker may have other leaders without its knowledge. Any thread may call. */
+    boolean doubts() {
+        return hangs.isPresent() && hangs.get().doubts();
+    }
+
+    /** Closes the connections to the controller, and those for pings. */
+    void close() {
+        controllerChannel.close();
+        hangs.ifPresent(HangWatch::close);
     }
 
     Controller controller() {

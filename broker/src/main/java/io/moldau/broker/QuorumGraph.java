@@ -79,8 +79,10 @@ final class QuorumGraph implements Part {
                 listeners.interBroker());
         Dialer dialer = new Dialer(ports.transport(), ports.clock(), ports.controllerLoop(), options);
         Disk disk = QuorumLog.locate(ports.disks());
-        this.quorum =
-                new Quorum(context(config, ports, disk, new QuorumChannels(dialer, () -> clusterId)), ports.engines());
+        this.quorum = new Quorum(
+                context(config, ports, disk, new QuorumChannels(dialer, () -> clusterId)),
+                ports.engines(),
+                config.hangTimeoutMs());
         this.store = config.usesZooKeeper()
                 ? new MigratingStore(
                         ports.store(),

@@ -48,7 +48,8 @@ final class ReplicationGraph implements Part {
                 id -> broker.image().isLive(id),
                 this::rack,
                 quotas.leaders(),
-                broker.config().replication().maxLagMs());
+                broker.config().replication().maxLagMs(),
+                () -> control().doubts());
         this.partitions = new Partitions(
                 broker.id(),
                 broker.ports().partitionLoops(),

@@ -62,8 +62,11 @@ class ManualIT {
         Map<String, Integer> ports = new HashMap<>();
         String page = PORT.matcher(Files.readString(ROOT.resolve("docs/three-brokers.md")))
                 .replaceAll(port -> "" + ports.computeIfAbsent(port.group(), unused -> Ports.free()))
-                // No session may end because the machine is busy.
-                .replace("\nEND\n", "\nmoldau.quorum.session.timeout.ms=" + Limits.HANG_MS + "\nEND\n");
+                // No broker may be replaced because the machine is busy.
+                .replace(
+                        "\nEND\n",
+                        "\nmoldau.quorum.session.timeout.ms=" + Limits.HANG_MS
+                                + "\nmoldau.broker.hang.timeout.ms=0\nEND\n");
         List<MatchResult> steps = STEP.matcher(page).results().toList();
         assertThat(steps).anyMatch(step -> step.group(2) != null);
 

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread.
  */
 public final class BrokerProcess implements AutoCloseable {
+    /** The key that a test removes, so that the cluster replaces a broker that hangs before its session ends. */
+    public static final String HANG_TIMEOUT = "moldau.broker.hang.timeout.ms";
 
     private final Host host;
     private final BrokerKind kind;
@@ -58,6 +60,8 @@ public final class BrokerProcess implements AutoCloseable {
         if (kind == BrokerKind.MOLDAU) {
             // As in the shipped file: a test waits less for a follower to leave the ISR.
             settings.put("replica.lag.time.max.ms", "10000");
+            // On a busy machine a broker is silent for seconds.
+            settings.put(HANG_TIMEOUT, "0");
         }
         // Requests change threads on any machine, however few cores it has.
         settings.put("num.network.threads", "2");
@@ -106,6 +110,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Gives the broker the threads and JVM options of its own start script, and a heap of 1 GiB: for benchmarks. */
     public BrokerProcess asInProduction() {
+        settings.remove(HANG_TIMEOUT);
         settings.remove("num.network.threads");
         settings.remove("log.cleaner.dedupe.buffer.size");
         String own = kind == BrokerKind.KAFKA ? "-XX:InitiatingHeapOccupancyPercent=35" : "@../config/jvm.options";
@@ -231,6 +236,9 @@ public final class BrokerProcess implements AutoCloseable {
         Path file = directory.resolve("server.properties");
         Properties properties = new Properties();
         properties.putAll(settings);
+        if (release != null) {
+            properties.remove(HANG_TIMEOUT); // unknown to the earlier releases
+        }
         try {
             Files.createDirectories(directory);
             // Kafka reads ISO 8859-1; a stream gets escapes for the other letters of a path.

@@ -21,6 +21,8 @@ public final class Appends {
     /** Acknowledgement by every in-sync replica. */
     private static final short ALL = -1;
 
+    private static final int DOUBT_RECHECK_MS = 500;
+
     private final Log log;
     private final PartitionPorts ports;
     private final ParkedRequests parked;
@@ -56,6 +58,7 @@ public final class Appends {
     /**
      * Appends a batch, and replies when its acknowledgement is due: with acks=0 at once, with acks=1 when as much is on
      * disk as {@code flush.messages} demands, with acks=all when every in-sync replica has the batch as well.
+     * While another broker may lead already, acks=1 waits as acks=all does.
      *
      * @param records one batch between position and limit, into which the broker writes its offsets; the caller may
      *     reuse the buffer on return
@@ -67,9 +70,37 @@ public final class Appends {
                 tryAppend(requiredAcks, wallMs -> validateAndWrite(records, wallMs, log::appendAsLeader));
         if (requiredAcks == 0) {
             reply.accept(appended);
+        } else if (requiredAcks > 0 && appended.isInLog() && mayBeDeposed()) {
+            awaitInDoubt(appended, ports.deadlineMs(timeoutMs), reply);
         } else {
             await(appended, requiredAcks < 0, timeoutMs, reply);
         }
+    }
+
+    /** Replies to acks=1 when the ISR has the batch, or the doubt has ended. */
+    private void awaitInDoubt(AppendReply appended, long deadlineMs, Consumer<AppendReply> reply) {
+        long recheckMs = Math.min(deadlineMs, ports.deadlineMs(DOUBT_RECHECK_MS));
+        Consumer<AppendReply> onResult = result -> {
+            boolean mayWaitOn = result.error() == ErrorCode.REQUEST_TIMED_OUT && recheckMs < deadlineMs;
+            if (mayWaitOn && mayBeDeposed()) {
+                awaitInDoubt(appended, deadlineMs, reply);
+            } else if (mayWaitOn || result.error() == ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
+                await(appended, false, (int) (deadlineMs - ports.nowMs()), reply);
+            } else {
+                reply.accept(result);
+            }
+        };
+        if (parked.acknowledgements().await(appended, true, recheckMs, onResult)) {
+            onParked.run();
+        }
+    }
+
+    /**
+     * A leader that has hung would acknowledge all that waits in its sockets, and then truncate it. Below the minimum
+     * ISR the high watermark does not rise, so there is nothing to wait for.
+     */
+    private boolean mayBeDeposed() {
+        return ports.replication().doubts().getAsBoolean() && !leadership.get().isUnderMinIsr();
     }
 
     /**

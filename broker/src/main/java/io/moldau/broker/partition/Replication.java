@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.quota.ReplicationQuota;
 import io.moldau.protocol.runtime.Loop;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderQuota the quota for what throttled leaders on this broker send
  * @param maxLagMs how long a follower may lag behind its leader before it leaves the ISR ({@code
  *     replica.lag.time.max.ms})
+ * @param doubts whether the partitions that this broker leads may have other leaders without its knowledge; called on
+ *     the partitions' loops
  */
 public record Replication(
         IsrChanges isrChanges,
@@ -24,4 +27,5 @@ public record Replication(
         IntPredicate isAlive,
         IntFunction<@Nullable String> rackOf,
         ReplicationQuota leaderQuota,
-        long maxLagMs) {}
+        long maxLagMs,
+        BooleanSupplier doubts) {}

@@ -73,6 +73,9 @@ public final class PartitionFixture {
     /** Brokers that the controller does not count among the living. */
     public final Set<Integer> dead = new HashSet<>();
 
+    /** Whether the leaders here may have been replaced. */
+    boolean doubts;
+
     /** The racks of brokers, where consumers are sent to closer replicas. */
     final Map<Integer, String> racks = new HashMap<>();
 
@@ -132,7 +135,8 @@ public final class PartitionFixture {
                 broker -> !dead.contains(broker),
                 racks::get,
                 leaderQuota,
-                MAX_LAG_MS);
+                MAX_LAG_MS,
+                () -> doubts);
         partitions = newPartitions();
         store = newStore();
         replicas = newReplicas();

@@ -134,6 +134,27 @@ class PartitionTest {
         assertThat(read(0).hasRecords()).isTrue();
     }
 
+    @Test
+    void acksOneWaitsForTheIsrWhileTheBrokerDoubts() {
+        follow(0, BROKER, List.of(BROKER, OTHER), List.of(BROKER, OTHER));
+        fixture.doubts = true;
+        List<AppendReply> first = fixture.append(ZERO, Batches.of(1, nowMs()), (short) 1, 5_000);
+        fixture.scheduler.advance(2_000);
+        assertThat(first).isEmpty();
+
+        fixture.doubts = false;
+        fixture.scheduler.advance(1_000);
+        assertThat(one(first).error()).isEqualTo(ErrorCode.NONE);
+
+        fixture.doubts = true;
+        List<AppendReply> late = fixture.append(ZERO, Batches.of(1, nowMs()), (short) 1, 800);
+        List<AppendReply> deposed = fixture.append(ZERO, Batches.of(1, nowMs()), (short) 1, 5_000);
+        fixture.scheduler.advance(1_000);
+        assertThat(one(late).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        follow(1, OTHER, List.of(OTHER), List.of(BROKER, OTHER));
+        assertThat(one(deposed).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
     private boolean[] handOver() {
         boolean[] ready = new boolean[1];
         fixture.controllerLoop.execute(

@@ -92,6 +92,11 @@ public record BrokerConfig(
         return !quorum.enabled() || !zooKeeper.embedded();
     }
 
+    /** The milliseconds of silence after which this broker may count as hung; 0 if only its session shows that. */
+    public int hangTimeoutMs() {
+        return settings.getInt("moldau.broker.hang.timeout.ms");
+    }
+
     /** How long the session with the metadata store may outlive its process. */
     public int sessionTimeoutMs() {
         return Math.max(

@@ -34,6 +34,7 @@ class KeyTableTest {
                         entry("moldau.log.verify.compressed", "unknown to Kafka"),
                         entry("moldau.authentication.timeout.ms", "unknown to Kafka"),
                         entry("moldau.ssl.engine", "unknown to Kafka"),
+                        entry("moldau.broker.hang.timeout.ms", "unknown to Kafka"),
                         entry("moldau.http.client.config", "unknown to Kafka"),
                         entry("moldau.rules.interval.ms", "unknown to Kafka"),
                         entry("moldau.rules.max.rows", "unknown to Kafka"),

@@ -26,7 +26,6 @@ import io.moldau.protocol.runtime.Lifetime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -65,6 +64,7 @@ final class ActiveController implements Publisher.Listener {
     private final OfflineReplicas offlineReplicas;
     private final TopicWatcher topicWatcher;
     private final Suspects suspects;
+    private final Optional<HangWatch> hangs;
     private final AddressWatches addresses;
     private boolean ready;
 
@@ -78,10 +78,12 @@ final class ActiveController implements Publisher.Listener {
             boolean deletesTopics,
             DeletionWaiters deletionWaiters,
             ControllerMetrics metrics,
+            Optional<HangWatch> hangs,
             Consumer<ActiveController> onBroken) {
         this.context = context;
         this.elected = elected;
         this.deletesTopics = deletesTopics;
+        this.hangs = hangs;
         this.onBroken = onBroken;
         this.reads = new EpochReads(context.store(), lifetime, this::onReadFailure);
         this.decisions = new Decisions(
@@ -109,7 +111,7 @@ final class ActiveController implements Publisher.Listener {
         this.offlineReplicas = new OfflineReplicas(reads, decisions, this::compareLogs);
         this.topicWatcher =
                 new TopicWatcher(context, reads, decisions, logEnds, this::onTopicsAdopted, this::abortEpoch);
-        this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::readBrokers);
+        this.suspects = new Suspects(context.loop(), context.publisher(), lifetime, this::isHung, this::readBrokers);
         this.addresses = new AddressWatches(reads, this::readBrokers);
     }
 
@@ -171,10 +173,11 @@ final class ActiveController implements Publisher.Listener {
             List<String> deleting,
             Map<ConfigEntity, Map<String, String>> configs,
             List<StoredTopic> topics) {
+        hangs.ifPresent(watch -> watch.watchBrokers(brokers.values()));
         if (!elected.succeedsOwnProcess()) {
             elected.deposed().stream()
                     .mapToObj(brokers::get)
-                    .filter(Objects::nonNull)
+                    .filter(deposed -> deposed != null && !isHung(deposed))
                     .forEach(suspects::add);
             takeOver(brokers, brokers, deleting, configs, topics);
             return;
@@ -257,6 +260,24 @@ final class ActiveController implements Publisher.Listener {
         }
     }
 
+    /** A broker hangs although it is registered: others lead its partitions until it answers. */
+    void onHung(int brokerId) {
+        if (ready && decisions.image().brokers().containsKey(brokerId)) {
+            updateBrokers("broker " + brokerId + " hangs", ClusterImage::brokers, () -> {});
+        }
+    }
+
+    /** A broker that hung has answered. */
+    void onReturned() {
+        if (ready) {
+            readBrokers();
+        }
+    }
+
+    private boolean isHung(BrokerRegistration broker) {
+        return hangs.isPresent() && hangs.get().isHung(broker);
+    }
+
     @Override
     public void onReplicaResponse(BrokerRegistration broker, LeaderAndIsrResponse response) {
         offlineReplicas.onReplicaResponse(broker, response);
@@ -332,6 +353,7 @@ final class ActiveController implements Publisher.Listener {
 
     private void readBrokers(Runnable watch) {
         BrokerReader.read(context.store(), watch, reads.then(registered -> {
+            hangs.ifPresent(watcher -> watcher.watchBrokers(registered.values()));
             suspects.onRegistered(registered);
             addresses.onRegistered(registered);
             updateBrokers("brokers " + registered.keySet(), image -> registered, () -> {
@@ -341,7 +363,7 @@ final class ActiveController implements Publisher.Listener {
         }));
     }
 
-    /** Elects leaders for the brokers that are registered and accept connections. */
+    /** Elects leaders for the brokers that are registered, accept connections and do not hang. */
     private void updateBrokers(
             String event, Function<ClusterImage, Map<Integer, BrokerRegistration>> registered, Runnable done) {
         decisions.submit(

@@ -61,6 +61,7 @@ public final class Controller {
     private final ControllerContext context;
     private final boolean deletesTopics;
     private final Election election;
+    private final Optional<HangWatch> hangs;
     private final Map<ConfigEntity, Map<String, String>> configs = new HashMap<>();
     private final DeletionWaiters deletionWaiters = new DeletionWaiters();
     private final ControllerMetrics metrics = new ControllerMetrics();
@@ -76,13 +77,17 @@ public final class Controller {
     private long lastAbortMs;
     private int abortsInARow;
 
-    /** A controller that may delete topics. */
+    /** A controller that may delete topics, and leaves brokers that hang to the end of their sessions. */
     public Controller(ControllerContext context) {
-        this(context, true);
+        this(context, true, Optional.empty());
     }
 
-    /** @param deletesTopics whether it obeys the marks for deletion that it finds in the store */
-    public Controller(ControllerContext context, boolean deletesTopics) {
+    /**
+     * @param deletesTopics whether it obeys the marks for deletion that it finds in the store
+     * @param hangs empty if this broker neither looks for brokers that hang nor answers challenges
+     */
+    public Controller(ControllerContext context, boolean deletesTopics, Optional<HangWatch> hangs) {
+        this.hangs = hangs;
         this.context = context;
         this.deletesTopics = deletesTopics;
         this.standby = new StandbyTopics(context.store(), context.loop());
@@ -98,12 +103,35 @@ public final class Controller {
                 deletionWaiters.clear();
                 standby.standBy();
             }
+
+            @Override
+            public void onStandby(int controllerId) {
+                hangs.ifPresent(watch -> watch.watchController(controllerId));
+            }
         });
+        hangs.ifPresent(watch -> watch.listen(new HangWatch.Listener() {
+            @Override
+            public void onHung(int brokerId) {
+                if (active != null) {
+                    active.onHung(brokerId);
+                } else {
+                    election.replaceController(brokerId, "hangs");
+                }
+            }
+
+            @Override
+            public void onReturned() {
+                if (active != null) {
+                    active.onReturned();
+                }
+            }
+        }));
     }
 
     /** Stands for election in the current session. To be called each time the broker has registered, on the loop. */
     public void join() {
         context.loop().assertOnLoop();
+        hangs.ifPresent(HangWatch::join);
         election.join();
         standby.standBy();
     }
@@ -113,6 +141,7 @@ public final class Controller {
         context.loop().assertOnLoop();
         suspended = event instanceof SessionEvent.Suspended;
         if (event instanceof SessionEvent.Lost) {
+            hangs.ifPresent(HangWatch::onSessionEnd);
             election.onSessionEnd();
             standby.onSessionEnd();
             standby = new StandbyTopics(context.store(), context.loop());
@@ -325,7 +354,7 @@ public final class Controller {
             if (active != null) {
                 active.suspect(brokerId);
             } else {
-                election.replaceController(brokerId);
+                election.replaceController(brokerId, "refuses connections");
             }
         });
     }
@@ -350,7 +379,7 @@ public final class Controller {
 
     private void begin(ElectedEpoch elected) {
         end();
-        active = new ActiveController(context, elected, deletesTopics, deletionWaiters, metrics, this::onBroken);
+        active = new ActiveController(context, elected, deletesTopics, deletionWaiters, metrics, hangs, this::onBroken);
         active.begin(Collections.unmodifiableMap(configs), standby);
     }
 

@@ -37,6 +37,9 @@ final class Election {
 
         /** This broker was the controller and is not any more. */
         void onResigned();
+
+        /** Another broker is the controller. */
+        void onStandby(int controllerId);
     }
 
     private sealed interface Role {
@@ -114,17 +117,19 @@ final class Election {
     }
 
     /**
-     * Replaces a controller whose process is gone although its session is alive. If it is not gone, the new controller
-     * epoch fences it.
+     * Replaces a controller whose process is gone or hangs although its session is alive. If that is wrong, the new
+     * controller epoch fences it.
+     *
+     * @param symptom for the log
      */
-    void replaceController(int controllerId) {
+    void replaceController(int controllerId, String symptom) {
         if (role.equals(new Role.Standby(controllerId)) && controllerId != brokerId) {
             store.read(StorePaths.CONTROLLER, session.bind(read -> {
                 if (read.isDone()
                         && read.value()
                                 .filter(node -> controllerId(node) == controllerId)
                                 .isPresent()) {
-                    LOG.info("controller {} refuses connections: broker {} replaces it", controllerId, brokerId);
+                    LOG.info("controller {} {}: broker {} replaces it", controllerId, symptom, brokerId);
                     readEpoch(read.value());
                 }
             }));
@@ -328,6 +333,7 @@ final class Election {
             listener.onElected(elected.epoch());
         } else if (next instanceof Role.Standby standby && standby.controllerId() != UNKNOWN) {
             LOG.info("broker {} is the controller", standby.controllerId());
+            listener.onStandby(standby.controllerId());
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,17 +33,25 @@ final class Suspects {
     private final Loop loop;
     private final Publisher publisher;
     private final Lifetime lifetime;
+    private final Predicate<BrokerRegistration> isHung;
     private final Runnable onReturned;
     private final Map<Integer, BrokerRegistration> suspects = new HashMap<>();
 
     /**
      * @param lifetime of the controller epoch
+     * @param isHung whether a broker counts as dead although it may accept connections
      * @param onReturned runs when one of the brokers accepts connections again
      */
-    Suspects(Loop loop, Publisher publisher, Lifetime lifetime, Runnable onReturned) {
+    Suspects(
+            Loop loop,
+            Publisher publisher,
+            Lifetime lifetime,
+            Predicate<BrokerRegistration> isHung,
+            Runnable onReturned) {
         this.loop = loop;
         this.publisher = publisher;
         this.lifetime = lifetime;
+        this.isHung = isHung;
         this.onReturned = onReturned;
     }
 
@@ -95,6 +104,7 @@ final class Suspects {
     /** The registered brokers that count as live. */
     Map<Integer, BrokerRegistration> without(Map<Integer, BrokerRegistration> registered) {
         Map<Integer, BrokerRegistration> reachable = new TreeMap<>(registered);
+        reachable.values().removeIf(isHung);
         suspects.values().stream()
                 .filter(suspect -> isRegistered(suspect, registered))
                 .forEach(suspect -> reachable.remove(suspect.id()));

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param rack null if the broker has none
  * @param lostWrites whether its machine crashed, or its disk is new: replicas in an ISR may lack acknowledged records
  * @param isMoldau whether it is a Moldau broker, which has APIs that Kafka lacks
+ * @param hangTimeoutMs the silence after which it may count as hung; 0 if only the end of its session shows that
  */
 public record BrokerRegistration(
         int id,
@@ -20,10 +21,17 @@ public record BrokerRegistration(
         List<Endpoint> endpoints,
         @Nullable String rack,
         boolean lostWrites,
-        boolean isMoldau) {
+        boolean isMoldau,
+        int hangTimeoutMs) {
 
     public BrokerRegistration {
         endpoints = List.copyOf(endpoints);
+    }
+
+    /** A broker that nobody watches for hangs. */
+    public BrokerRegistration(
+            int id, long epoch, List<Endpoint> endpoints, @Nullable String rack, boolean lostWrites, boolean isMoldau) {
+        this(id, epoch, endpoints, rack, lostWrites, isMoldau, 0);
     }
 
     /** A Kafka broker, or a broker of unknown kind. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostWrites whether replicas may lack acknowledged records; written until a controller has removed them from
  *     every ISR
  * @param holds tokens for what only one live process can have; empty in the registrations of Kafka and early versions
+ * @param hangTimeoutMs the silence after which the broker may count as hung; 0 if it answers no challenge
  */
 public record BrokerNode(
         List<Endpoint> endpoints,
@@ -27,7 +28,8 @@ public record BrokerNode(
         int jmxPort,
         long timestampMs,
         boolean lostWrites,
-        List<String> holds) {
+        List<String> holds,
+        int hangTimeoutMs) {
 
     /** Kafka has no such field and ignores it. */
     private static final String LOST_WRITES = "moldau_lost_writes";
@@ -46,6 +48,9 @@ public record BrokerNode(
     /** Kafka has no such field and ignores it. */
     static final String HOLDS = "moldau_holds";
 
+    /** Kafka has no such field and ignores it. */
+    private static final String HANG_TIMEOUT = "moldau_hang_timeout_ms";
+
     private static final Pattern ENDPOINT = Pattern.compile("^(.*)://\\[?([0-9a-zA-Z\\-%._:]*)\\]?:(-?[0-9]+)$");
 
     public BrokerNode {
@@ -56,12 +61,17 @@ public record BrokerNode(
     /** The registration of a process that names nothing that it holds. */
     public BrokerNode(
             List<Endpoint> endpoints, @Nullable String rack, int jmxPort, long timestampMs, boolean lostWrites) {
-        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of());
+        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of(), 0);
     }
 
     /** The same registration, of a process that holds these. */
     public BrokerNode withHolds(List<String> tokens) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens, hangTimeoutMs);
+    }
+
+    /** The same registration, of a broker that may count as hung after this silence. */
+    public BrokerNode withHangTimeout(int timeoutMs) {
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, timeoutMs);
     }
 
     /** The registration of a broker that lost no writes. */
@@ -71,12 +81,12 @@ public record BrokerNode(
 
     /** The same registration with other advertised listeners. */
     public BrokerNode withEndpoints(List<Endpoint> advertised) {
-        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds);
+        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs);
     }
 
     /** The same registration without lost writes. */
     public BrokerNode withoutLostWrites() {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds, hangTimeoutMs);
     }
 
     public byte[] encode() {
@@ -105,6 +115,9 @@ public record BrokerNode(
         }
         if (!holds.isEmpty()) {
             holds.forEach(root.putArray(HOLDS)::add);
+        }
+        if (hangTimeoutMs > 0) {
+            root.put(HANG_TIMEOUT, hangTimeoutMs);
         }
         return Json.bytes(root);
     }
@@ -150,7 +163,8 @@ public record BrokerNode(
                 endpoints,
                 rack.isTextual() ? rack.textValue() : null,
                 root.path(LOST_WRITES).asBoolean(false),
-                root.has(TRANSACTION_VERSION));
+                root.has(TRANSACTION_VERSION),
+                root.path(HANG_TIMEOUT).asInt(0));
     }
 
     /** Whether the broker with this registration coordinates transactions. */

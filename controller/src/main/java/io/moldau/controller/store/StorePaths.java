@@ -69,6 +69,11 @@ public final class StorePaths {
         return BROKER_IDS + "/" + id;
     }
 
+    /** Asks a broker that answers no ping whether it lives; the broker deletes the node. Kafka has no such node. */
+    public static String challenge(int brokerId) {
+        return "/moldau_challenge_" + brokerId;
+    }
+
     /** The names of nodes that are ids of brokers or partitions; no broker creates other names. */
     public static List<Integer> numbers(List<String> names) {
         List<Integer> numbers = new ArrayList<>(names.size());

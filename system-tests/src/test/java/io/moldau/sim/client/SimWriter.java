@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,7 @@ public final class SimWriter {
     private int maxPauseMs = MAX_PAUSE_MS;
     private long ageMs;
     private boolean checked = true;
+    private BiConsumer<Integer, Value> onAcknowledged = (partition, value) -> {};
     private int inFlight;
     private boolean ending;
 
@@ -143,6 +145,11 @@ public final class SimWriter {
     public SimWriter unchecked() {
         checked = false;
         return this;
+    }
+
+    /** Passes the partition and the value of each later acknowledgement to {@code listener}. */
+    public void listen(BiConsumer<Integer, Value> listener) {
+        onAcknowledged = listener;
     }
 
     /** Stops the writer. */
@@ -216,6 +223,7 @@ public final class SimWriter {
         boolean written = error == null && metadata != null;
         if (written) {
             acknowledgedOf[partition]++;
+            onAcknowledged.accept(partition, value);
         }
         long offset = metadata == null ? RecordMetadata.UNKNOWN_OFFSET : metadata.offset();
         endOf[partition] = Math.max(endOf[partition], offset + 1);

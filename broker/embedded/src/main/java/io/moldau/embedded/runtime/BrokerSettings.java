@@ -59,6 +59,8 @@ final class BrokerSettings {
         shared.put("log.cleaner.dedupe.buffer.size", "4194304");
         shared.put("moldau.query.enable", "false");
         shared.put("moldau.rules.interval.ms", "0");
+        // A debugger may suspend one broker's threads.
+        shared.put("moldau.broker.hang.timeout.ms", "0");
         // Nothing connects to it. Without the key, each broker would count as a cluster of its own.
         shared.put("zookeeper.connect", "memory.invalid:2181");
         if (security != Security.PLAINTEXT) {

@@ -9,6 +9,7 @@ import io.moldau.protocol.wire.InvalidFrameException;
 import io.moldau.protocol.wire.Uuid;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -41,6 +42,7 @@ public final class Quorum {
     private final Diagnosis diagnosis;
     private final Refounding refounding;
     private final Isolation isolation;
+    private final Optional<LeaderSilence> silence;
     private @Nullable KnownLeader leader;
     /** Set while this broker leads. */
     private @Nullable QuorumLeader leading;
@@ -52,8 +54,17 @@ public final class Quorum {
     private volatile boolean cutOff;
     private Runnable onCutOff = () -> {};
 
-    /** @param engines starts an engine, whenever this broker begins to hold the log */
+    /** A member that leaves a leader that hangs to the engine's timeout. */
     public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines) {
+        this(context, engines, 0);
+    }
+
+    /**
+     * @param engines starts an engine, whenever this broker begins to hold the log
+     * @param hangTimeoutMs the silence after which a broker counts as hung; 0 for none
+     */
+    public Quorum(QuorumContext context, Function<Consensus.Setup, Consensus> engines, int hangTimeoutMs) {
+        this.silence = hangTimeoutMs > 0 ? Optional.of(new LeaderSilence(context, hangTimeoutMs)) : Optional.empty();
         this.context = context;
         this.peers = new Peers(context);
         this.strangers = new Strangers(context);
@@ -243,6 +254,17 @@ public final class Quorum {
             announceTo(from.address(), false);
         }
         refresh();
+        KnownLeader heard = leader;
+        if (heard != null && heard.address().equals(from.address())) {
+            silence.ifPresent(timer -> timer.restart(() -> onSilent(heard)));
+        }
+    }
+
+    private void onSilent(KnownLeader heard) {
+        if (isRunning() && heard.equals(leader)) {
+            LOG.info("broker {}, which leads the quorum, is silent", heard.id());
+            events.tellEngine(heard.address(), Consensus::onDead);
+        }
     }
 
     private void announceTo(HostPort address, boolean wantsReply) {
