@@ -14,6 +14,7 @@ import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.QueryConfig;
 import io.moldau.config.SecurityProtocol;
+import io.moldau.config.SslConfig;
 import io.moldau.config.ZooKeeperConfig;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
@@ -28,6 +29,7 @@ import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.FaultHandler;
 import io.moldau.protocol.runtime.system.NettyLoops;
 import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.TlsContext;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import io.moldau.server.BrokerLauncher.RunningBroker;
@@ -248,14 +250,22 @@ final class LocalBroker implements RunningBroker {
     }
 
     /**
-     * Kafka's default is more than a small machine can use. Without encryption, the last core does more for the kernel,
+     * Kafka's default is more than a small machine can use. Unless the JDK encrypts, the last core does more for the kernel,
      * the collector and the compiler than for another loop, which adds a change of threads to many requests.
      */
     private static int networkLoops(BrokerConfig config) {
         int configured = config.network().loops();
         int cores = Runtime.getRuntime().availableProcessors();
-        int useful = hasTls(config) ? cores : Math.max(1, cores - 1);
+        int useful = encryptsInJava(config) ? cores : Math.max(1, cores - 1);
         return config.settings().isSet("num.network.threads") ? configured : Math.min(configured, useful);
+    }
+
+    /** As far as the settings tell before the listeners are loaded. */
+    private static boolean encryptsInJava(BrokerConfig config) {
+        return config.network().listeners().stream()
+                .filter(listener -> listener.security().hasTls())
+                .anyMatch(listener -> !TlsContext.Engine.of(config.settings(), listener)
+                        .allowsNative(SslConfig.ofListener(config.settings(), listener)));
     }
 
     private static boolean hasTls(BrokerConfig config) {
