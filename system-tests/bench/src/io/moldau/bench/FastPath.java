@@ -159,8 +159,8 @@ final class FastPath implements AutoCloseable {
                 readers.put(cluster, new OldRecordsReader(cluster, Workload.of(1_500, KIB, 256)));
                 topics.put(cluster, cluster.createTopic(load.partitions(), Map.of()));
             }
-            Map<Run, Run> alone = new IdentityHashMap<>();
-            Map<Run, Long> diskBytes = new IdentityHashMap<>();
+            var alone = new IdentityHashMap<Run, Run>();
+            var diskBytes = new IdentityHashMap<Run, Long>();
             List<Round> rounds =
                     bench.row("1 broker at 10 MB/s, beside a consumer that reads from the disk", cluster -> {
                         Callable<Run> produce =

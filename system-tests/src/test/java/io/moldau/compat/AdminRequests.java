@@ -197,9 +197,8 @@ final class AdminRequests {
                             .iterator()
                             .next();
                     var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), 1);
-                    return String.valueOf(admin.alterReplicaLogDirs(Map.of(replica, directory + suffix))
-                            .all()
-                            .get());
+                    admin.alterReplicaLogDirs(Map.of(replica, directory + suffix)).all().get();
+return "accepted";
                 });
             }
         }

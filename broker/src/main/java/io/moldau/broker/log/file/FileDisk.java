@@ -107,7 +107,7 @@ public final class FileDisk implements Disk {
             }
             return names;
         } catch (DirectoryIteratorException e) {
-            throw DiskErrors.translate(directory, e.getCause());
+            throw DiskErrors.translate(directory, Objects.requireNonNull(e.getCause()));
         } catch (IOException e) {
             throw DiskErrors.translate(directory, e);
         }
