@@ -369,7 +369,8 @@ final class ActiveController implements Publisher.Listener {
         decisions.submit(
                 ControllerEvent.LEADER_ELECTION,
                 event,
-                image -> BrokerChange.decide(image, suspects.without(registered.apply(image))),
+                image -> BrokerChange.replaceLeaders(image, suspects.without(registered.apply(image))),
+                (image, anyGone) -> BrokerChange.decide(image, suspects.without(registered.apply(image)), anyGone),
                 stored -> stored.ifPresent(withoutIsr -> {
                     if (!withoutIsr.isEmpty()) {
                         LOG.warn(

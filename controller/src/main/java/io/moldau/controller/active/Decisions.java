@@ -1,5 +1,7 @@
 package io.moldau.controller.active;
 
+import java.util.function.BiFunction;
+import java.util.Deque;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.policy.Decision;
@@ -17,7 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
+
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -56,7 +58,7 @@ final class Decisions {
     private final Publisher publisher;
     private final Consumer<ClusterImage> onApplied;
     private final Runnable onBroken;
-    private final Queue<Event<?>> queue = new ArrayDeque<>();
+    private final Deque<Event<?>> queue = new ArrayDeque<>();
     private ClusterImage image;
 
     /** Whether the transactions of an event are in flight. */
@@ -140,6 +142,28 @@ final class Decisions {
             Function<ClusterImage, Decision<R>> policy,
             Consumer<Optional<R>> callback) {
         add(new Event<>(kind, name, policy, callback, 0, clock.nanos()));
+    }
+
+    /**
+     * Queues an event with two decisions. The first is published before the second is made, and nothing is decided
+     * between them.
+     *
+     * @param rest receives the answer of {@code urgent}
+     * @param callback as above, for the second decision
+     */
+    <U, R> void submit(
+            ControllerEvent kind,
+            String name,
+            Function<ClusterImage, Decision<U>> urgent,
+            BiFunction<ClusterImage, U, Decision<R>> rest,
+            Consumer<Optional<R>> callback) {
+        submit(kind, name, urgent, first -> {
+            if (first.isEmpty() || ended) {
+                callback.accept(Optional.empty());
+            } else {
+                queue.addFirst(new Event<>(kind, name, now -> rest.apply(now, first.get()), callback, 0, clock.nanos()));
+            }
+        });
     }
 
     /**

@@ -21,19 +21,31 @@ public final class BrokerChange {
     private BrokerChange() {}
 
     /**
+     * Removes the brokers that are gone, and replaces them where they lead. Those partitions serve nobody, so they do
+     * not wait for the more numerous ones that only lose a follower. The answer is whether any broker is gone; {@link
+     * #decide} must be the next decision.
+     *
+     * @param live every broker that is registered and can be reached, by id
+     */
+    public static Decision<Boolean> replaceLeaders(ClusterImage image, Map<Integer, BrokerRegistration> live) {
+        List<ClusterChange> gone = gone(image, live);
+        Decision.Builder builder = new Decision.Builder();
+        if (!gone.isEmpty()) {
+            gone.forEach(builder::change);
+            ReelectAll.replaceLeaders(builder, builder.appliedTo(image));
+        }
+        return builder.answer(!gone.isEmpty());
+    }
+
+    /**
      * Elects leaders for the brokers that are live now. The answer holds the partitions that lost their last in-sync
      * replica because it may lack records.
      *
      * @param live every broker that is registered and can be reached, by id
+     * @param deadInIsrs whether an ISR may hold a broker that the image lacks
      */
-    public static Decision<List<TopicPartition>> decide(ClusterImage image, Map<Integer, BrokerRegistration> live) {
-        List<ClusterChange> gone = new ArrayList<>();
-        for (BrokerRegistration known : image.brokers().values()) {
-            BrokerRegistration now = live.get(known.id());
-            if (now == null || now.epoch() != known.epoch()) {
-                gone.add(new BrokerGone(known.id()));
-            }
-        }
+    public static Decision<List<TopicPartition>> decide(
+            ClusterImage image, Map<Integer, BrokerRegistration> live, boolean deadInIsrs) {
         List<BrokerRegistration> appeared = new ArrayList<>();
         List<ClusterChange> readdressed = new ArrayList<>(0);
         for (BrokerRegistration now : live.values()) {
@@ -46,7 +58,7 @@ public final class BrokerChange {
         }
         Decision.Builder builder = new Decision.Builder();
         List<TopicPartition> withoutIsr = new ArrayList<>(0);
-        ClusterImage next = apply(builder, image, gone);
+        ClusterImage next = apply(builder, deadInIsrs ? ReelectAll.reelect(builder, image) : image, gone(image, live));
         for (BrokerRegistration broker : appeared) {
             if (broker.lostWrites()) {
                 next = ReelectAll.removeFromIsrs(builder, next, broker.id(), topic -> true, withoutIsr);
@@ -55,6 +67,17 @@ public final class BrokerChange {
         apply(builder, next, appeared.stream().map(BrokerAppeared::new).toList());
         readdressed.forEach(builder::change);
         return builder.answer(withoutIsr);
+    }
+
+    private static List<ClusterChange> gone(ClusterImage image, Map<Integer, BrokerRegistration> live) {
+        List<ClusterChange> gone = new ArrayList<>();
+        for (BrokerRegistration known : image.brokers().values()) {
+            BrokerRegistration now = live.get(known.id());
+            if (now == null || now.epoch() != known.epoch()) {
+                gone.add(new BrokerGone(known.id()));
+            }
+        }
+        return gone;
     }
 
     private static ClusterImage apply(

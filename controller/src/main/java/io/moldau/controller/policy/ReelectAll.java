@@ -20,14 +20,23 @@ final class ReelectAll {
 
     /** Adds the elections to {@code builder} and returns the image after them. */
     static ClusterImage reelect(Decision.Builder builder, ClusterImage image) {
-        return change(
-                builder,
-                image,
-                (topic, partition) -> LeaderElection.reelect(
-                        partition,
-                        image.canServe(topic, partition.partition()),
-                        image.canLead(topic, partition.partition()),
-                        image.controllerEpoch()));
+        return change(builder, image, (topic, partition) -> reelect(image, topic, partition));
+    }
+
+    /** Adds the elections for the partitions whose leader is dead; the other ISRs keep their dead members. */
+    static void replaceLeaders(Decision.Builder builder, ClusterImage image) {
+        change(builder, image, (topic, partition) -> {
+            LeaderAndIsr now = partition.leadership();
+            return now == null || image.isLive(now.leader()) ? Optional.empty() : reelect(image, topic, partition);
+        });
+    }
+
+    private static Optional<LeaderAndIsr> reelect(ClusterImage image, String topic, PartitionImage partition) {
+        return LeaderElection.reelect(
+                partition,
+                image.canServe(topic, partition.partition()),
+                image.canLead(topic, partition.partition()),
+                image.controllerEpoch());
     }
 
     /**

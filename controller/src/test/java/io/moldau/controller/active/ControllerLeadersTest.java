@@ -48,6 +48,25 @@ class ControllerLeadersTest extends ControllerScene {
                         "2 LeaderAndIsr t-0 leader=1/1 isr=[1] t-1 leader=1/1 isr=[1]");
     }
 
+    @Test
+    void partitionsWithoutALeaderGoBeforeThoseThatOnlyLoseAFollower() {
+        Node one = new Node(1).start();
+        Node two = new Node(2).start();
+        one.create(new NewTopic("t", -1, -1, Map.of(0, List.of(1, 2), 1, List.of(2, 1)), Map.of()));
+        one.brokers.drain();
+
+        two.store.expire();
+        scheduler.runReady();
+
+        assertThat(one.brokers.drain())
+                .containsExactly(
+                        "1 UpdateMetadata controller=1/1 live=[1]",
+                        "1 LeaderAndIsr t-1 leader=1/1 isr=[1]",
+                        "1 UpdateMetadata controller=1/1 live=[1] t-1 leader=1/1",
+                        "1 LeaderAndIsr t-0 leader=1/1 isr=[1]",
+                        "1 UpdateMetadata controller=1/1 live=[1] t-0 leader=1/1");
+    }
+
     /** Of 2,500 leader changes, one in the second transaction finds another version in the store. */
     @Test
     void everyPartitionHasALeaderAfterOneOfSeveralTransactionsFailed() {
