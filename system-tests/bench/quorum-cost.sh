@@ -6,4 +6,5 @@ set -euo pipefail
 source "$(dirname "$0")/common.sh"
 # All brokers run with the optimising compiler, and without the class archive that bin/moldau has.
 jvm_options+=(-Dmoldau.jvm.options=-XX:+TieredCompilation -Dmoldau.without.archives=true)
+jvm_options+=(-Dlogback.configurationFile=logback-clients.xml)
 benchmark QuorumCost "$@"

@@ -74,10 +74,10 @@ final class QuorumCost {
         this.brokers = brokers;
     }
 
-    /** Arguments: which modes (default: all). */
+    /** Arguments: which modes (default: Moldau on both stores, and KRaft). */
     public static void main(String[] args) throws Exception {
         for (Mode mode : args.length == 0
-                ? List.of(Mode.values())
+                ? List.of(Mode.MOLDAU_QUORUM, Mode.MOLDAU_ZOOKEEPER, Mode.KAFKA_KRAFT)
                 : Stream.of(args)
                         .map(name -> Mode.valueOf(name.toUpperCase(Locale.ROOT)))
                         .toList()) {

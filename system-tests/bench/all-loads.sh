@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Runs the loads of the first two sections of docs/performance.md, on Moldau and on Apache Kafka, under a limit of 20,000
+# descriptors for each process. Needs a build (mvn verify) and a quiet machine; takes about an hour.
+#   all-loads.sh
+set -euo pipefail
+bench=$(dirname "$0")
+ulimit -n 20000
+"$bench/fast-path.sh" single replicated tls disk compressed
+"$bench/quorum-cost.sh" -- -Dmoldau.partitions=500,10000
+# Kafka keeps a file open for each replica, so it cannot have so many under this limit.
+"$bench/quorum-cost.sh" moldau_quorum moldau_zookeeper -- -Dmoldau.partitions=50000 -Dmoldau.kills=1
+"$bench/start-time.sh"
