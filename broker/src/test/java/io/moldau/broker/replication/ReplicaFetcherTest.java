@@ -212,6 +212,26 @@ class ReplicaFetcherTest {
     }
 
     @Test
+    void aLargeSessionTakesFurtherReplicasWithoutAFullRequest() {
+        for (int i = 0; i < ReplicaFetcher.LARGE_SESSION; i++) {
+            follow(new TopicPartition(ZERO.topic(), i), TOPIC_ID, 0);
+        }
+        scheduler.advance(20);
+        answer(SESSION);
+
+        follow(new TopicPartition(ZERO.topic(), ReplicaFetcher.LARGE_SESSION), TOPIC_ID, 0);
+        scheduler.advance(20);
+        answer(SESSION);
+
+        assertThat(lastRequest().sessionEpoch()).isEqualTo(2);
+        assertThat(requestedPartitions()).containsExactly(ReplicaFetcher.LARGE_SESSION);
+
+        scheduler.advance(2_000);
+        answer(SESSION);
+        assertThat(lastRequest().maxWaitMs()).as("once no more replicas come").isEqualTo(500);
+    }
+
+    @Test
     void aSessionErrorStartsANewSessionAndEndsTheOldOne() {
         follow(ZERO, TOPIC_ID, 0);
         answer(SESSION);

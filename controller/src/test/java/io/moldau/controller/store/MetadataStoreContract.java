@@ -1,5 +1,6 @@
 package io.moldau.controller.store;
 
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,6 +61,21 @@ public abstract class MetadataStoreContract {
     void missingNodesReadAsEmpty() {
         assertThat(read("/nothing")).isEmpty();
         assertThat(children("/nothing").failedWith(StoreError.NO_NODE)).isTrue();
+    }
+
+    @Test
+    void thousandsOfNodesAreReadAtOnceWithoutThoseThatAreMissing() {
+        List<String> paths = IntStream.range(0, 5_500).mapToObj(i -> "/n" + i).toList();
+        List<String> present = List.of("/n0", "/n999", "/n1000", "/n4321", "/n5499");
+        present.forEach(path -> commit(store(), StoreOp.create(path, bytes(path))));
+        commit(store(), StoreOp.set("/n1000", bytes("/n1000"), 0));
+
+        Outcome<Map<String, StoredNode>> read = ask(done -> store().readAll(paths, done));
+
+        assertThat(read.value()).containsOnlyKeys(present).allSatisfy((path, node) -> {
+            assertThat(text(node)).isEqualTo(path);
+            assertThat(node.version()).isEqualTo(path.equals("/n1000") ? 1 : 0);
+        });
     }
 
     @Test

@@ -1,5 +1,14 @@
 package io.moldau.server.logging;
 
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.moldau.controller.cluster.StateChanges;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -51,5 +60,40 @@ class LogQueueTest {
         assertThat(written).hasSize(2);
         assertThat(written.get(0)).matches("\\d+ lines are missing here: they came faster than they could be written");
         assertThat(written.get(1)).isEqualTo("the disk hangs");
+    }
+
+    @Test
+    void theLinesOfAFailoverReachTheFileWithoutAFurtherLine() {
+        LoggerContext context = new LoggerContext();
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        context.start();
+        var encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern("%msg;");
+        encoder.start();
+        var complete = new CompletableFuture<String>();
+        var file = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (toString(UTF_8).endsWith("last;")) {
+                    complete.complete(toString(UTF_8));
+                }
+            }
+        };
+        var buffered = new OutputStreamAppender<ILoggingEvent>();
+        buffered.setContext(context);
+        buffered.setEncoder(encoder);
+        buffered.setImmediateFlush(false);
+        buffered.setOutputStream(new BufferedOutputStream(file));
+        buffered.start();
+        Logger logger = context.getLogger("test");
+        logger.addAppender(new LogQueue(context, List.of(buffered)));
+        Thread loop = Thread.currentThread();
+
+        StateChanges.info(logger, () -> "on the loop: " + Thread.currentThread().equals(loop));
+        StateChanges.info(logger, () -> "last");
+
+        assertThat(complete).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("on the loop: false;last;");
+        context.stop();
     }
 }
