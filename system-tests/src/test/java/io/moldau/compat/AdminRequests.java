@@ -197,8 +197,10 @@ final class AdminRequests {
                             .iterator()
                             .next();
                     var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), 1);
-                    admin.alterReplicaLogDirs(Map.of(replica, directory + suffix)).all().get();
-return "accepted";
+                    admin.alterReplicaLogDirs(Map.of(replica, directory + suffix))
+                            .all()
+                            .get();
+                    return "accepted";
                 });
             }
         }

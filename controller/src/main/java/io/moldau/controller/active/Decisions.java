@@ -1,7 +1,5 @@
 package io.moldau.controller.active;
 
-import java.util.function.BiFunction;
-import java.util.Deque;
 import io.moldau.controller.cluster.ClusterDelta;
 import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.policy.Decision;
@@ -17,9 +15,10 @@ import io.moldau.protocol.runtime.ContainedLoop;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -161,7 +160,8 @@ final class Decisions {
             if (first.isEmpty() || ended) {
                 callback.accept(Optional.empty());
             } else {
-                queue.addFirst(new Event<>(kind, name, now -> rest.apply(now, first.get()), callback, 0, clock.nanos()));
+                queue.addFirst(
+                        new Event<>(kind, name, now -> rest.apply(now, first.get()), callback, 0, clock.nanos()));
             }
         });
     }

@@ -1,22 +1,21 @@
 package io.moldau.server.logging;
 
-
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.moldau.controller.cluster.StateChanges;
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.OutputStreamAppender;
+import io.moldau.controller.cluster.StateChanges;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
