@@ -3,6 +3,7 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.Broker;
 import io.moldau.chaos.history.Value;
 import io.moldau.controller.store.ControllerNode;
 import io.moldau.controller.store.StorePaths;
@@ -235,6 +236,29 @@ class HangStoriesTest {
         if (!missing.isEmpty()) {
             throw Rule.WOKEN_LEADER_LOSES_NOTHING.broken("broker " + victim, missing.toString());
         }
+    }
+
+    /** It returns with the same registration to the same controller. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWokenBrokerForgetsATopicThatWasDeletedMeanwhile(boolean onQuorum) {
+        start(onQuorum);
+        int victim = standby();
+        world.operator().createTopic("brief", 1, 1, Map.of());
+        world.operator().reassign(new TopicPartition("brief", 0), List.of(controller()));
+        world.runUntil(() -> world.operator().isDone(), LIMIT_MS, "a topic without a replica on the victim");
+        awaitSettled();
+        Broker woken = Objects.requireNonNull(world.broker(victim).broker());
+        assertThat(woken.image().topic("brief")).isNotNull();
+
+        world.broker(victim).pause();
+        world.runUntil(() -> !isInSync(victim), REPLACED_MS, "the failover");
+        world.operator().deleteTopic("brief");
+        world.runUntil(() -> world.operator().isDone(), REPLACED_MS, "the deletion");
+        world.broker(victim).resume();
+        awaitSettled();
+
+        assertThat(woken.image().topic("brief")).isNull();
     }
 
     /** The controller is a follower of every partition, and stays in their ISRs. */

@@ -40,6 +40,9 @@ public final class MetadataCache {
     /** The number of that controller's latest UpdateMetadata request; 0 if it numbers none, like Kafka's. */
     private long sequence;
 
+    /** The number of its first request since it last counted this broker as dead; 0 likewise. */
+    private long firstSequence;
+
     /** The version of the latest UpdateMetadata request, which shows the controller's inter-broker protocol. */
     private volatile int updateVersion = ApiKey.UPDATE_METADATA.highestVersion();
 
@@ -167,6 +170,7 @@ public final class MetadataCache {
             error = ErrorCode.STALE_CONTROLLER_EPOCH;
         } else if (error == ErrorCode.NONE) {
             sequence = request.sequence();
+            firstSequence = request.firstSequence();
             updateVersion = version;
             MetadataImage before = image;
             MetadataImage next = complete(before.with(request), request);
@@ -201,6 +205,7 @@ public final class MetadataCache {
                     UpdateMetadataRequest.builder()
                             .controllerId(next.controllerId())
                             .controllerEpoch(controllerEpoch)
+                            .firstSequence(firstSequence)
                             .topicStates(removed)
                             .build(),
                     next);

@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes topics from the image that were deleted while this broker was not registered, or whose controller died before
- * it told this broker. A controller then sends the topics that exist, but no request says that it has all of them, least
- * of all Kafka's. So this broker compares its image with the store after each new registration and each change of
- * controller. On the controller loop.
+ * Removes topics from the image that were deleted while this broker was not registered or counted as dead, or whose
+ * controller died before it told this broker. A controller then sends the topics that exist, but no request says that it
+ * has all of them, least of all Kafka's. So this broker compares its image with the store after each new registration,
+ * each return and each change of controller. On the controller loop.
  */
 public final class MissedDeletions {
 
@@ -30,7 +30,8 @@ public final class MissedDeletions {
     /** Of the last request; null before the first, when the image has nothing to forget. */
     private @Nullable Epochs last;
 
-    private record Epochs(int controller, long broker) {}
+    /** @param firstSequence changes when the controller has counted this broker as dead in between */
+    private record Epochs(int controller, long broker, long firstSequence) {}
 
     private MissedDeletions(MetadataStore store, Loop loop, MetadataCache metadata) {
         this.store = store;
@@ -46,7 +47,7 @@ public final class MissedDeletions {
 
     private void onUpdate(UpdateMetadataRequest request) {
         Epochs before = last;
-        Epochs now = new Epochs(request.controllerEpoch(), metadata.brokerEpoch());
+        Epochs now = new Epochs(request.controllerEpoch(), metadata.brokerEpoch(), request.firstSequence());
         last = now;
         if (before != null && !before.equals(now)) {
             compare(now, metadata.image());

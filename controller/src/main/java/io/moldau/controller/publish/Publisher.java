@@ -13,7 +13,9 @@ import io.moldau.protocol.message.StopReplicaResponse;
 import io.moldau.protocol.message.UpdateMetadataRequest;
 import io.moldau.protocol.message.UpdateMetadataResponse;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,9 @@ public final class Publisher {
     private final String brokerListener;
     private Listener listener = NONE;
     private long sequence;
+
+    /** For each live broker, the number of its first UpdateMetadata since it last counted as dead. */
+    private final Map<Integer, Long> firstSequences = new HashMap<>();
 
     /** Receives, on the controller's loop, answers of brokers and refused connections. */
     public interface Listener {
@@ -66,19 +71,21 @@ public final class Publisher {
     /** Sends a delta to every broker that it concerns; {@code image} is the one after it. */
     public void publish(ClusterImage image, ClusterDelta delta) {
         channel.connect(image.brokers().values(), listener::onRefused);
+        firstSequences.keySet().retainAll(image.brokers().keySet());
         for (BrokerUpdates.Message message : BrokerUpdates.of(image, delta, brokerListener)) {
             channel.send(
                     message.broker().id(),
-                    numbered(message.request()),
+                    numbered(message.broker(), message.request()),
                     response -> onResponse(message.broker(), response));
         }
     }
 
     /**
      * A copy of UpdateMetadata on a connection that was given up may arrive after its successors, and its list of live
-     * brokers has no epoch. Kafka's brokers skip the field.
+     * brokers has no epoch. A broker that has counted as dead keeps its registration, so only its first number tells it
+     * that it has missed requests. Kafka's brokers skip both fields.
      */
-    private ApiMessage numbered(ApiMessage request) {
+    private ApiMessage numbered(BrokerRegistration to, ApiMessage request) {
         return request instanceof UpdateMetadataRequest update
                 ? UpdateMetadataRequest.builder()
                         .controllerId(update.controllerId())
@@ -87,6 +94,7 @@ public final class Publisher {
                         .topicStates(update.topicStates())
                         .liveBrokers(update.liveBrokers())
                         .sequence(++sequence)
+                        .firstSequence(firstSequences.computeIfAbsent(to.id(), first -> sequence))
                         .build()
                 : request;
     }
@@ -110,7 +118,7 @@ public final class Publisher {
      */
     public void ping(ClusterImage image, BrokerRegistration broker, Runnable onAlive) {
         ApiMessage request = new BrokerMessages(image, brokerListener).updateMetadata(broker, List.of());
-        channel.send(broker.id(), numbered(request), response -> {
+        channel.send(broker.id(), numbered(broker, request), response -> {
             if (((UpdateMetadataResponse) response).errorCode() == ErrorCode.NONE.code()) {
                 onAlive.run();
             }

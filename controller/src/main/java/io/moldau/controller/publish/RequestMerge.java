@@ -162,6 +162,7 @@ final class RequestMerge {
                 .topicStates(topics)
                 .liveBrokers(last.liveBrokers())
                 .sequence(last.sequence())
+                .firstSequence(last.firstSequence())
                 .build();
     }
 
