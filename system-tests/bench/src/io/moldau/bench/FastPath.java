@@ -97,6 +97,7 @@ final class FastPath implements AutoCloseable {
                 case "disk" -> disk();
                 case "started" -> started();
                 case "compressed" -> compressed();
+                case "loops" -> loops();
                 default -> throw new IllegalArgumentException(part + " is no part that fast-path.sh lists");
             }
         }
@@ -206,6 +207,18 @@ final class FastPath implements AutoCloseable {
                 bench.warmUp(load.with(Variant.LZ4_TEXT));
                 bench.produce("1 broker, JSON, 64 KB batches, lz4" + how, load.with(Variant.LZ4_TEXT));
                 bench.produce("1 broker, JSON, 64 KB batches, zstd" + how, load.with(Variant.ZSTD_TEXT));
+            }
+        }
+    }
+
+    /** Work that grows with the number of loops shows as processor time, also where they share two cores. */
+    private static void loops() throws Exception {
+        for (int loops : List.of(1, 4, 16, 64)) {
+            try (var bench = new FastPath(1, Map.of("num.network.threads", Integer.toString(loops)))) {
+                Workload load = Workload.of(300, KIB, 16).spread(4, 4);
+                bench.warmUp(load);
+                bench.produce(loops + " loops, 4 producers, 4 partitions", load);
+                bench.manyProducers(loops + " loops, 50 producers, 100 partitions, keyed", Workload.of(10, 100, 16));
             }
         }
     }

@@ -51,7 +51,9 @@ final class QuorumCost {
     private static final int PARTITIONS_PER_TOPIC = 250;
     private static final int TOPICS_PER_POLL = 20;
     private static final short REPLICAS = 3;
-    private static final long IDLE_MS = 10_000;
+    /** The rules sample 50,000 partitions once in this time. */
+    private static final long IDLE_MS = 20_000;
+
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration SLOW_POLL = Duration.ofMillis(500);
 

@@ -124,7 +124,10 @@ final class ThreeBrokers implements AutoCloseable {
                                         + Objects.requireNonNullElse(checkout, Path.of(".."))
                                                 .resolve("config/jvm.options"),
                                 "-Xms64M"));
-        options.addAll(List.of("-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-Dmoldau.archive=use"));
+        // The start scripts of both have these.
+        options.addAll(
+                List.of("-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:+ExplicitGCInvokesConcurrent"));
+        options.add("-Dmoldau.archive=use");
         Stream.ofNullable(System.getProperty("moldau.broker.options")).forEach(options::add);
         return options;
     }
