@@ -118,9 +118,12 @@ public final class BrokerProcess implements AutoCloseable {
                 own, "-Xms1G", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", ClassArchive.USE_ONLY);
     }
 
-    /** Lets Kafka restart soon after a kill: unlike Moldau, it does not start while its former session lives. */
+    /**
+     * Lets Kafka restart soon after a kill: unlike Moldau, it does not start while its former session lives. A shorter
+     * session would end while Kafka starts on a busy machine, which ends Kafka.
+     */
     public BrokerProcess withQuickRestarts() {
-        return kind == BrokerKind.KAFKA ? with("zookeeper.session.timeout.ms", "1500") : this;
+        return kind == BrokerKind.KAFKA ? with("zookeeper.session.timeout.ms", "5000") : this;
     }
 
     /** Replaces how long a start or a clean stop may take. */

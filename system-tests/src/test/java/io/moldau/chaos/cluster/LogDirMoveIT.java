@@ -68,8 +68,7 @@ class LogDirMoveIT {
 
     /** Clients have the same address for each broker that takes the directories over. */
     private void configure(BrokerProcess broker) {
-        broker.withQuickRestarts()
-                .with("listeners", "PLAINTEXT://" + broker.bootstrap() + ",CLIENTS://" + address)
+        broker.with("listeners", "PLAINTEXT://" + broker.bootstrap() + ",CLIENTS://" + address)
                 .with("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT")
                 .with("log.dirs", directories(broker, "a", "b", "c"))
                 .with("log.segment.bytes", "100000")
