@@ -1,5 +1,6 @@
 package io.moldau.controller.store.zookeeper;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.controller.store.MetadataStore;
@@ -7,16 +8,21 @@ import io.moldau.controller.store.MetadataStoreContract;
 import io.moldau.controller.store.Outcome;
 import io.moldau.controller.store.SessionEvent;
 import io.moldau.controller.store.StoreOp;
+import io.moldau.controller.store.StoredNode;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -78,6 +84,29 @@ class ZkMetadataStoreTest extends MetadataStoreContract {
                 new ZkMetadataStore(loop(), ZkEnsemble.embedded(address), SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS);
         started.start(seen::add);
         return started;
+    }
+
+    /** The store itself reads node by node until it has learnt the server's release. */
+    @Test
+    void severalRequestsForManyNodesGiveOneAnswer() throws Exception {
+        String chroot = "/many" + CHROOTS.getAndIncrement();
+        List<String> paths = IntStream.range(0, 5_500).mapToObj(i -> "/n" + i).toList();
+        List<String> present = List.of("/n0", "/n999", "/n1000", "/n4321", "/n5499");
+        var answer = new CompletableFuture<Outcome<Map<String, StoredNode>>>();
+        try (var client = new ZooKeeper(server.address().servers(), SESSION_TIMEOUT_MS, event -> {})) {
+            client.create(chroot, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            for (String path : present) {
+                client.create(chroot + path, path.getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+
+            onLoop(() -> ZkMultiRead.read(client, chroot, paths, loop(), answer::complete));
+            await(answer::isDone);
+        }
+
+        assertThat(answer.join().value())
+                .containsOnlyKeys(present)
+                .allSatisfy(
+                        (path, node) -> assertThat(node.data()).asString(UTF_8).isEqualTo(path));
     }
 
     @Test
