@@ -26,6 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,7 @@ final class NativeTls {
                                         case NONE -> ClientAuth.NONE;
                                     }),
                     trust);
+            requireAnswer(server, jdk);
             this.client = build(
                     SslContextBuilder.forClient()
                             .keyManager(key, chain)
@@ -137,10 +140,8 @@ final class NativeTls {
                         .allMatch(limit -> limit.isBlank() || limit.strip().endsWith(" 2^37")),
                 "jdk.tls.keyLimits is changed");
         SSLEngine accepting = jdk.serverEngine();
-        SSLEngine dialing = jdk.clientEngine("localhost", 0);
-        ByteBuffer first = ByteBuffer.allocate(dialing.getSession().getPacketBufferSize());
-        dialing.wrap(ByteBuffer.allocate(0), first);
-        ClientHello hello = Objects.requireNonNull(ClientHello.of(first.flip()), "the JDK's hello is malformed");
+        ByteBuffer first = helloOf(jdk);
+        ClientHello hello = Objects.requireNonNull(ClientHello.of(first), "the JDK's hello is malformed");
         require(
                 hello.versions().contains(TLS_1_3)
                         && List.of(accepting.getEnabledProtocols()).contains("TLSv1.3"),
@@ -155,13 +156,44 @@ final class NativeTls {
         require(!groups.isEmpty(), "the JVM forbids all groups of the native engine");
 
         // The answer fails if the JVM forbids this key, as it may for its size.
-        ByteBuffer answer = ByteBuffer.allocate(first.capacity());
-        accepting.unwrap(first, answer);
-        for (Runnable task = accepting.getDelegatedTask(); task != null; task = accepting.getDelegatedTask()) {
-            task.run();
-        }
-        accepting.wrap(ByteBuffer.allocate(0), answer);
+        answer(accepting, first);
         return groups;
+    }
+
+    /**
+     * BoringSSL gets the key only in a handshake, and refuses some that the JDK uses: an EC certificate that is not for
+     * signatures, or an RSA key with a large exponent.
+     */
+    private static void requireAnswer(SslContext server, TlsContext jdk) throws Unsuitable, SSLException {
+        ByteBuffer hello = helloOf(jdk);
+        SSLEngine accepting = server.newEngine(ByteBufAllocator.DEFAULT);
+        try {
+            answer(accepting, hello);
+        } catch (SSLException e) {
+            throw new Unsuitable("the native engine refuses the key or its certificate");
+        } finally {
+            ReferenceCountUtil.release(accepting);
+        }
+    }
+
+    private static ByteBuffer helloOf(TlsContext jdk) throws SSLException {
+        SSLEngine dialing = jdk.clientEngine("localhost", 0);
+        ByteBuffer hello = ByteBuffer.allocate(dialing.getSession().getPacketBufferSize());
+        dialing.wrap(ByteBuffer.allocate(0), hello);
+        return hello.flip();
+    }
+
+    /** Lets a server write all that it answers to a hello, and drops it. */
+    private static void answer(SSLEngine accepting, ByteBuffer hello) throws SSLException {
+        ByteBuffer answer = ByteBuffer.allocate(2 * accepting.getSession().getPacketBufferSize());
+        accepting.unwrap(hello, answer);
+        SSLEngineResult written;
+        do {
+            for (Runnable task = accepting.getDelegatedTask(); task != null; task = accepting.getDelegatedTask()) {
+                task.run();
+            }
+            written = accepting.wrap(ByteBuffer.allocate(0), answer.clear());
+        } while (written.bytesProduced() > 0 || written.getHandshakeStatus() == HandshakeStatus.NEED_TASK);
     }
 
     private static void require(boolean condition, String reason) throws Unsuitable {

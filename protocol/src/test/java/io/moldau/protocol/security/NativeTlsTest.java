@@ -10,10 +10,15 @@ import io.moldau.config.SslConfig;
 import io.moldau.protocol.security.TlsContext.Engine;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.CertificateBuilder.KeyUsage;
 import io.netty.util.ReferenceCountUtil;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.Security;
+import java.security.spec.RSAKeyGenParameterSpec;
 import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
@@ -47,6 +52,27 @@ class NativeTlsTest {
     })
     void theSettingsChooseTheEngine(String key, String value, String expected) {
         assertThat(listener(Map.of(key, value)).engines()).contains(expected);
+    }
+
+    @Test
+    void aCertificateThatOnlyTheJdkPresentsKeepsTheNativeEngineOut() {
+        var notForSignatures =
+                AUTHORITY.issue(new CertificateBuilder().subject("CN=broker").setKeyUsage(true, KeyUsage.keyAgreement));
+
+        assertThat(listener(TestAuthority.key(notForSignatures)).engines())
+                .contains("the native engine refuses the key or its certificate");
+    }
+
+    @Test
+    void aKeyThatOnlyTheJdkSignsWithKeepsTheNativeEngineOut() throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(
+                new RSAKeyGenParameterSpec(2048, BigInteger.TWO.pow(40).nextProbablePrime()));
+        var largeExponent =
+                AUTHORITY.issue(new CertificateBuilder().subject("CN=broker").keyPair(generator.generateKeyPair()));
+
+        assertThat(listener(TestAuthority.key(largeExponent)).engines())
+                .contains("the native engine refuses the key or its certificate");
     }
 
     @Test
