@@ -265,7 +265,7 @@ public final class SimNode {
         store = connected;
         String bootId = world.bootId(host(), boots);
         if (world.seed() % FEW_DESCRIPTORS_EVERY == 0) {
-            disks().forEach(disk -> disk.limitOpenLogs(1));
+            disks().forEach(disk -> disk.limitOpenLogs(1, 2));
         }
         BrokerPorts ports = new BrokerPorts(
                 clock,

@@ -322,6 +322,11 @@ public final class Log {
         return reader.beforeEmptyBatches(slice);
     }
 
+    /** Whether the process has a descriptor to spare for a slice from this offset on. Reads no file. */
+    public boolean hasFileFor(long offset, boolean forFollower) {
+        return state.files().mayOpen(offset, forFollower);
+    }
+
     /**
      * What a read between these offsets may have to wait for, or null if there is nothing to read, or the page cache
      * presumably has it. Reads no file.

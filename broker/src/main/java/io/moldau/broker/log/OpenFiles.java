@@ -35,7 +35,15 @@ final class OpenFiles {
                 close(true);
                 cursor.release();
             }
+        } else if (!place.hasFilesFor(false) && segments.size() > 1) {
+            close(false);
         }
+    }
+
+    /** Whether a response may hold the file with this offset open. That of the active segment belongs to the place. */
+    boolean mayOpen(long offset, boolean forFollower) {
+        return (place != null && offset >= segments.active().baseOffset())
+                || context.disk().openLogs().hasFilesFor(forFollower);
     }
 
     /** Closes what no reader uses, and gives the place up if the log was not used since the last call. */

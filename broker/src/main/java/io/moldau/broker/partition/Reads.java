@@ -138,8 +138,11 @@ public final class Reads {
 
     /** A follower needs the batches without records as well: they hold the state of producers. */
     private static LogSlice slice(Log log, ReadRequest request, long end) {
-        if (request.maxBytes() == 0 && !request.minOneBatch() && request.offset() < end) {
-            // No batch fits, so its header need not come from the disk.
+        // If no batch fits, its header need not come from the disk. The first records of a response always get a file.
+        if (!request.minOneBatch()
+                && request.offset() < end
+                && (request.maxBytes() == 0
+                        || !log.hasFileFor(request.offset(), !(request.reader() instanceof Reader.Consumer)))) {
             return LogSlice.withheld(request.offset());
         }
         ColdRead cold = request.mayBlock() ? null : log.coldRead(request.offset(), end);

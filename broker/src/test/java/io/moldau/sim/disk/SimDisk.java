@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimDisk implements Disk {
     private OpenLogs openLogs = OpenLogs.UNLIMITED;
+    private AtomicInteger openFiles = new AtomicInteger();
 
     /** The operations that can fail. */
     public enum Operation {
@@ -334,7 +336,13 @@ public final class SimDisk implements Disk {
 
     /** Lets only so many logs keep their files open. */
     public void limitOpenLogs(int places) {
-        openLogs = new OpenLogs(places);
+        limitOpenLogs(places, Integer.MAX_VALUE);
+    }
+
+    /** Counts the files that are opened from now on. */
+    public void limitOpenLogs(int places, int mostFiles) {
+        openFiles = new AtomicInteger();
+        openLogs = new OpenLogs(places, openFiles::get, mostFiles);
     }
 
     @Override
@@ -350,7 +358,7 @@ public final class SimDisk implements Disk {
     @Override
     public synchronized DiskFile open(String path, Access access) throws IOException {
         check("open", Operation.OPEN, path);
-        return new SimFile(this, path, access == Access.READ ? inode(path) : findOrCreate(path));
+        return new SimFile(this, path, access == Access.READ ? inode(path) : findOrCreate(path), openFiles);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.moldau.sim.disk.SimDisk.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** An open file of a {@link SimDisk}. */
@@ -13,12 +14,15 @@ final class SimFile implements DiskFile {
     private final SimDisk disk;
     private final String path;
     private final Inode inode;
+    private final AtomicInteger openFiles;
     private boolean closed;
 
-    SimFile(SimDisk disk, String path, Inode inode) {
+    SimFile(SimDisk disk, String path, Inode inode, AtomicInteger openFiles) {
         this.disk = disk;
         this.path = path;
         this.inode = inode;
+        this.openFiles = openFiles;
+        openFiles.incrementAndGet();
     }
 
     @Override
@@ -76,6 +80,9 @@ final class SimFile implements DiskFile {
 
     @Override
     public void close() {
+        if (!closed) {
+            openFiles.decrementAndGet();
+        }
         closed = true;
     }
 

@@ -6,9 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A {@link DiskFile} over a channel's positional calls. */
 final class ChannelFile implements DiskFile {
+    /** The open files and tables of this process that are not mapped. */
+    static final AtomicInteger OPEN = new AtomicInteger();
+
     /** Other systems accept a transfer to the null device as well, but do not read the file for it. */
     private static final boolean TRANSFER_LOADS = "Linux".equals(System.getProperty("os.name"));
 
@@ -18,10 +22,14 @@ final class ChannelFile implements DiskFile {
     private final FileChannel channel;
     private final boolean isDurable;
 
+    /** An interrupt closes the channel, too. */
+    private boolean closed;
+
     ChannelFile(String path, FileChannel channel, boolean isDurable) {
         this.isDurable = isDurable;
         this.path = path;
         this.channel = channel;
+        OPEN.incrementAndGet();
     }
 
     @Override
@@ -96,6 +104,10 @@ final class ChannelFile implements DiskFile {
 
     @Override
     public void close() throws IOException {
+        if (!closed) {
+            closed = true;
+            OPEN.decrementAndGet();
+        }
         channel.close();
     }
 

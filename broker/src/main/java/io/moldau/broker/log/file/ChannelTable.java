@@ -15,9 +15,13 @@ final class ChannelTable implements Table {
     private final long sizeBytes;
     private final ByteBuffer field = ByteBuffer.allocate(Long.BYTES);
 
+    /** An interrupt closes the channel, too. */
+    private boolean closed;
+
     private ChannelTable(FileChannel channel, long sizeBytes) {
         this.channel = channel;
         this.sizeBytes = sizeBytes;
+        ChannelFile.OPEN.incrementAndGet();
     }
 
     /** Takes the channel over. */
@@ -52,6 +56,10 @@ final class ChannelTable implements Table {
 
     @Override
     public void close() throws IOException {
+        if (!closed) {
+            closed = true;
+            ChannelFile.OPEN.decrementAndGet();
+        }
         channel.close();
     }
 }

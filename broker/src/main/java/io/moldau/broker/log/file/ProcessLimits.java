@@ -12,8 +12,13 @@ final class ProcessLimits {
     /** Each maps two indexes, and Linux allows a process 65,530 mappings by default. */
     private static final int MAX_MAPPED_LOGS = 20_000;
 
-    /** Half of the descriptors are left to connections, responses and older segments. */
-    static final OpenLogs OPEN_LOGS = new OpenLogs((int) Math.min(MAX_MAPPED_LOGS, descriptors() / 2 / FILES_PER_LOG));
+    /**
+     * The active logs get half of the descriptors. Their mapped indexes, a third of all, do not count as open files, and
+     * readers stop at five twelfths. That leaves a quarter to connections.
+     */
+    static final OpenLogs OPEN_LOGS = new OpenLogs(
+            (int) Math.min(MAX_MAPPED_LOGS, descriptors() / 2 / FILES_PER_LOG), ChannelFile.OPEN::get, (int)
+                    Math.min(Integer.MAX_VALUE, descriptors() / 3));
 
     private ProcessLimits() {}
 

@@ -26,6 +26,22 @@ class FileDiskTest extends DiskContract {
     }
 
     @Test
+    void aFileCountsAsOpenUntilItsFirstClose() throws IOException {
+        Disk disk = emptyDisk();
+        int before = ChannelFile.OPEN.get();
+        DiskFile file = disk.open("x", Access.WRITE);
+        var table = disk.openTable("x");
+        assertThat(ChannelFile.OPEN).hasValue(before + 2);
+
+        for (int i = 0; i < 2; i++) {
+            file.close();
+            table.close();
+        }
+
+        assertThat(ChannelFile.OPEN).hasValue(before);
+    }
+
+    @Test
     void pathsStayInTheDirectory() throws IOException {
         Disk disk = emptyDisk();
         assertThatThrownBy(() -> disk.open("../x", Access.WRITE)).isInstanceOf(IllegalArgumentException.class);
