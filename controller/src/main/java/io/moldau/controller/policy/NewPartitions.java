@@ -6,11 +6,17 @@ import java.util.List;
  * A request for more partitions of a topic.
  *
  * @param count of partitions that the topic has afterwards
- * @param assignments the replicas of each new partition in turn; empty to leave the choice to the controller
+ * @param assignments the replicas of each new partition in turn
+ * @param isAssigned false to leave the choice to the controller; then there are no assignments
  */
-public record NewPartitions(String topic, int count, List<List<Integer>> assignments) {
+public record NewPartitions(String topic, int count, List<List<Integer>> assignments, boolean isAssigned) {
 
     public NewPartitions {
         assignments = List.copyOf(assignments);
+    }
+
+    /** Empty assignments leave the choice to the controller. */
+    public NewPartitions(String topic, int count, List<List<Integer>> assignments) {
+        this(topic, count, assignments, !assignments.isEmpty());
     }
 }

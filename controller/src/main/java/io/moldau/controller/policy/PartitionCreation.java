@@ -96,7 +96,7 @@ public final class PartitionCreation {
                     "one request adds at most " + TopicCreation.MAX_PARTITIONS_PER_REQUEST + " partitions");
         } else if (reassigning) {
             return reject(ErrorCode.REASSIGNMENT_IN_PROGRESS, "partitions of the topic are being reassigned");
-        } else if (request.assignments().isEmpty()) {
+        } else if (!request.isAssigned()) {
             return replicationFactor(topic) <= image.brokers().size()
                     ? Optional.empty()
                     : reject(

@@ -74,13 +74,6 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
                                 topic.name(),
                                 ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                                 "not authorised to alter this topic"));
-            } else if (topic.assignments() != null && topic.assignments().isEmpty()) {
-                results.put(
-                        topic.name(),
-                        result(
-                                topic.name(),
-                                ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                                "the list of assignments is empty; null leaves the choice to the controller"));
             } else {
                 results.put(
                         topic.name(),
@@ -135,7 +128,7 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
         if (topic.assignments() != null) {
             topic.assignments().forEach(assignment -> assignments.add(List.copyOf(assignment.brokerIds())));
         }
-        return new NewPartitions(topic.name(), topic.count(), assignments);
+        return new NewPartitions(topic.name(), topic.count(), assignments, topic.assignments() != null);
     }
 
     private static CreatePartitionsTopicResult result(String name, ErrorCode error, @Nullable String message) {

@@ -397,6 +397,27 @@ class TopicHandlersTest {
     }
 
     @Test
+    void anEmptyListOfAssignmentsIsTheLastReasonToRefuseMorePartitions() {
+        create(broker, false, topic("grows").build(), topic("stays").build());
+        CreatePartitionsHandler handler = new CreatePartitionsHandler(broker.controller, broker.metadata);
+        var request = CreatePartitionsRequest.builder()
+                .topics(List.of(
+                        new CreatePartitionsTopic("grows", 9, List.of()),
+                        new CreatePartitionsTopic("stays", 1, List.of()),
+                        new CreatePartitionsTopic("none", 9, List.of())))
+                .build();
+
+        CreatePartitionsResponse response =
+                broker.answer(respond -> handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, respond));
+
+        assertThat(response.results().stream().map(r -> r.name() + " " + error(r.errorCode())))
+                .containsExactly(
+                        "grows INVALID_REPLICA_ASSIGNMENT",
+                        "stays INVALID_PARTITIONS",
+                        "none UNKNOWN_TOPIC_OR_PARTITION");
+    }
+
+    @Test
     void nullOrInVersionZeroAnEmptyListRequestsAllTopics() {
         create(broker, false, topic("a").build(), topic("b").build());
         assertThat(metadata(broker, 1, MetadataRequest.builder().topics(null).build())
