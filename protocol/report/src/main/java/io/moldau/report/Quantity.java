@@ -76,6 +76,7 @@ public final class Quantity {
         if (number == Long.MAX_VALUE) {
             return "no limit";
         }
-        return number < SECOND ? "" : isDuration ? duration(number) : bytes(number);
+        boolean isMisleading = isDuration && number < MINUTE && number % SECOND != 0;
+        return number < SECOND || isMisleading ? "" : isDuration ? duration(number) : bytes(number);
     }
 }

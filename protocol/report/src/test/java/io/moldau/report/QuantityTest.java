@@ -30,6 +30,7 @@ class QuantityTest {
         assertThat(Quantity.ofSetting("flush.ms", Long.toString(Long.MAX_VALUE)))
                 .isEqualTo("no limit");
         assertThat(Quantity.ofSetting("retention.bytes", "-1")).isEmpty();
+        assertThat(Quantity.ofSetting("flush.ms", "1500")).as("not 1 s").isEmpty();
         assertThat(Quantity.ofSetting("num.partitions", "5000")).isEmpty();
     }
 }
