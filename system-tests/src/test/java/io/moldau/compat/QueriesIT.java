@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerKind;
@@ -42,7 +43,7 @@ class QueriesIT {
     void theQuestionsOfTheGuideHaveTheirAnswers() throws Exception {
         QueryGuide guide = QueryGuide.read();
         Iterator<String> questions = guide.queries().iterator();
-        try (Cluster cluster = Cluster.start("QueriesIT", broker -> {}, 1, 2, 3);
+        try (Cluster cluster = Cluster.start("QueriesIT", QueriesIT::replicateInternalTopics, 1, 2, 3);
                 Socket legacy = new Socket(
                         InetAddress.getLoopbackAddress(), cluster.broker(2).port());
                 KafkaProducer<String, String> checkout = new KafkaProducer<>(
@@ -70,6 +71,11 @@ class QueriesIT {
 
             Files.writeString(cluster.broker(1).directory().resolveSibling("sql.md"), guide.withOutputs(outputs));
         }
+    }
+
+    /** A producer that closes waits for its coordinator, which may have been on the killed broker. */
+    private static void replicateInternalTopics(BrokerProcess broker) {
+        broker.with("transaction.state.log.replication.factor", "3").with("offsets.topic.replication.factor", "3");
     }
 
     /** A skewed topic with a group that is behind, and a topic without a group that has an open transaction. */
