@@ -95,6 +95,8 @@ class ColdReadStoriesTest {
     }
 
     private void evict() {
+        // A kernel keeps the pages that have just been read.
+        world.runFor(6_000);
         for (SimNode node : world.brokers()) {
             node.disk().evict(TOPIC, path -> {
                 if (world.timeline().isOnALoop()) {

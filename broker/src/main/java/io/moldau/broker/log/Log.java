@@ -331,8 +331,8 @@ public final class Log {
      * What a read between these offsets may have to wait for, or null if there is nothing to read, or the page cache
      * presumably has it. Reads no file.
      */
-    public @Nullable ColdRead coldRead(long offset, long upperOffset) {
-        return reader.coldRead(offset, upperOffset);
+    public @Nullable ColdRead coldRead(long offset, int maxBytes, long upperOffset) {
+        return reader.coldRead(offset, maxBytes, upperOffset);
     }
 
     /**

@@ -75,8 +75,8 @@ final class LogReader {
 
     /** See {@link Log#coldRead}. */
     @Nullable
-    ColdRead coldRead(long offset, long upperOffset) {
-        if (offset >= Math.min(upperOffset, state.end()) || isRecent(offset)) {
+    ColdRead coldRead(long offset, int maxBytes, long upperOffset) {
+        if (offset >= Math.min(upperOffset, state.end()) || isRecent(offset) || segments.isLoaded(offset, maxBytes)) {
             return null;
         }
         int index = Math.max(0, segments.floor(offset));
@@ -84,7 +84,9 @@ final class LogReader {
         // Compaction may have removed the rest of the first segment.
         Segment next = segments.after(index);
         List<SegmentExtent> visited = next == null ? List.of(first) : List.of(first, next.extent());
-        return new ColdRead(context.disk(), context.directory(), visited, offset, upperOffset);
+        var read = new ColdRead(context.disk(), context.clock(), context.directory(), visited, offset, upperOffset);
+        segments.remember(read);
+        return read;
     }
 
     /** See {@link Log#coldSearch}. */
@@ -105,7 +107,8 @@ final class LogReader {
                 .filter(segment -> segment.sizeInBytes() > 0 && segment.knownMaxTimestamp() >= wanted)
                 .map(Segment::extent)
                 .toList();
-        var read = new ColdRead(context.disk(), context.directory(), visited, state.start(), state.end());
+        var read =
+                new ColdRead(context.disk(), context.clock(), context.directory(), visited, state.start(), state.end());
         return visited.isEmpty() ? null : () -> read.loadTimestamp(wanted);
     }
 

@@ -145,7 +145,7 @@ public final class Reads {
                         || !log.hasFileFor(request.offset(), !(request.reader() instanceof Reader.Consumer)))) {
             return LogSlice.withheld(request.offset());
         }
-        ColdRead cold = request.mayBlock() ? null : log.coldRead(request.offset(), end);
+        ColdRead cold = request.mayBlock() ? null : log.coldRead(request.offset(), request.maxBytes(), end);
         if (cold != null) {
             return LogSlice.cold(request.offset(), cold);
         }

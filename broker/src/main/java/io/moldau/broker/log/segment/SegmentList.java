@@ -18,6 +18,9 @@ public final class SegmentList {
     /** Null until the first append. */
     private @Nullable RecentAppends recent;
 
+    /** Null while nobody reads old records. */
+    private @Nullable LoadedRanges loaded;
+
     public SegmentList(List<Segment> segments) {
         this.segments = new ArrayList<>(segments);
     }
@@ -53,6 +56,19 @@ public final class SegmentList {
     /** Whether the page cache presumably has all records from an offset on, because they are new. */
     public boolean isRecent(long offset, long nowMs) {
         return recent != null && recent.cover(offset, nowMs);
+    }
+
+    /** Notes a read that another thread may load, with what follows it. */
+    public void remember(ColdRead read) {
+        if (loaded == null) {
+            loaded = new LoadedRanges();
+        }
+        loaded.offer(read);
+    }
+
+    /** Whether an earlier read has just loaded all that this one needs. */
+    public boolean isLoaded(long offset, int maxBytes) {
+        return loaded != null && loaded.cover(offset, maxBytes);
     }
 
     /** The index of the last segment that starts at or before {@code offset}, or -1. */
@@ -152,6 +168,9 @@ public final class SegmentList {
 
     /** Closes all files until they are used again. */
     public void closeUntilUsed() throws IOException {
+        if (loaded != null && loaded.isObsolete()) {
+            loaded = null;
+        }
         for (Segment segment : segments) {
             segment.closeUntilUsed();
         }

@@ -132,6 +132,28 @@ class ColdReadsTest {
     }
 
     @Test
+    void theNextFetchesFindTheirRecordsLoadedForAWhile() {
+        FetchLimits twoBatches = new FetchLimits(0, 1, 1_000);
+        fetch(0, BATCHES, twoBatches);
+        finishLoads();
+        reply();
+
+        for (int offset = 2; offset <= 30; offset += 2) {
+            fetch(offset, BATCHES, twoBatches);
+            assertThat(reply().get(0).slice().baseOffset()).isEqualTo(offset);
+        }
+        assertThat(waitsOfLoops).isEmpty();
+
+        fetch(BATCHES - 2, BATCHES, twoBatches);
+        finishLoads();
+        reply();
+        fixture.scheduler.advance(5_000);
+        fetch(2, BATCHES, twoBatches);
+        finishLoads();
+        assertThat(waitsOfLoops).isEmpty();
+    }
+
+    @Test
     void aFetchThatWaitsForMoreLoadsOnce() {
         fetch(0, 0, new FetchLimits(500, MANY, MANY));
         finishLoads();
