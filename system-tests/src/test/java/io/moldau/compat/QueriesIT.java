@@ -1,9 +1,9 @@
 package io.moldau.compat;
 
-import io.moldau.process.BrokerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.process.BrokerKind;
+import io.moldau.process.BrokerProcess;
 import io.moldau.process.Cluster;
 import io.moldau.process.Limits;
 import io.moldau.process.MoldauCommand;

@@ -72,6 +72,15 @@ class NodeCodecsTest {
     }
 
     @Test
+    void brokerThatMayCountAsHung() {
+        String json = "{\"version\":5,\"endpoints\":[\"PLAINTEXT://h:9092\"],"
+                + "\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},"
+                + "\"moldau_transaction_version\":2,\"moldau_hang_timeout_ms\":1500}";
+        assertThat(BrokerNode.decode(3, stored(json)))
+                .isEqualTo(new BrokerRegistration(3, 77, List.of(PLAIN), null, false, true, 1_500));
+    }
+
+    @Test
     void brokersOfOlderVersions() {
         assertThat(BrokerNode.decode(1, stored("{\"version\":1,\"host\":\"h\",\"port\":9092,\"jmx_port\":-1}"))
                         .endpoints())
