@@ -1,5 +1,6 @@
 package io.moldau.broker.log.store;
 
+import io.moldau.broker.log.checkpoint.MoveMarker;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.disk.Disk;
@@ -81,6 +82,9 @@ public final class StrayFiles {
     }
 
     private boolean isStray(LogDir dir, String name) {
+        if (MoveMarker.directoryOf(name) != null) {
+            return false;
+        }
         TopicPartition partition = partitionOf(name);
         return partition == null ? NEVER_IN_USE.matcher(name).matches() : !store.mayOwn(partition, dir, name);
     }
