@@ -24,7 +24,6 @@ import io.moldau.protocol.runtime.Background;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -118,7 +117,13 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         if (cold == null) {
             ready.run();
         } else {
-            readThreads.run(Executors.callable(cold), shard.loop(), (nothing, refused) -> ready.run());
+            readThreads.run(
+                    () -> {
+                        cold.run();
+                        return true;
+                    },
+                    shard.loop(),
+                    (nothing, refused) -> ready.run());
         }
     }
 
