@@ -32,7 +32,10 @@ final class RuledCluster {
                         "moldau.rules.max.rows",
                         "1000",
                         "replica.lag.time.max.ms",
-                        "10000"));
+                        "10000",
+                        // A paused broker stays live, so that the rules meet one that does not answer.
+                        "moldau.broker.hang.timeout.ms",
+                        "0"));
         world.operator().createTopic(ORDERS.topic(), 2, Map.of());
         awaitCompleteCheck();
         assertThat(violations(world)).isEmpty();
