@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the same loads on Moldau and on Apache Kafka 3.9.2 and 4.3.1 in turn, with the same JVM options, and prints a
 # Markdown table: Moldau's median, and its ratio to the better Kafka of each round. Needs a build (mvn verify) and a
-# quiet machine. The parts single, replicated, tls and disk are the default, and take about twenty minutes.
+# quiet machine. The parts single, replicated, tls and disk are the default, and take about half an hour.
+# cold is another name for started.
 #   fast-path.sh [single] [replicated] [tls] [disk] [started] [compressed] [loops] [-- PROPERTIES]
 #     -Dmoldau.pairs=5              rounds that count; each has one run on every side
 #     -Dmoldau.warm.ups=4           runs on every side before the first row of a part

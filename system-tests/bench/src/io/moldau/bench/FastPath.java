@@ -95,7 +95,7 @@ final class FastPath implements AutoCloseable {
                 case "replicated" -> replicated();
                 case "tls" -> tls();
                 case "disk" -> disk();
-                case "started" -> started();
+                case "started", "cold" -> started();
                 case "compressed" -> compressed();
                 case "loops" -> loops();
                 default -> throw new IllegalArgumentException(part + " is no part that fast-path.sh lists");
