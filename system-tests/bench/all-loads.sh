@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the loads of the first three sections of docs/performance.md, on Moldau and on Apache Kafka, under a limit of 20,000
-# descriptors for each process. Needs a build (mvn verify) and a quiet machine; takes about an hour.
+# descriptors for each process. Needs a build (mvn verify) and a quiet machine; takes over an hour.
 #   all-loads.sh
 set -euo pipefail
 bench=$(dirname "$0")
