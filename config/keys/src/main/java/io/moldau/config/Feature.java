@@ -25,6 +25,9 @@ public record Feature(String name, int highest) {
     /** The protocol between transactional producers and brokers (KIP-890). */
     public static final Feature TRANSACTIONS = named("transaction.version").orElseThrow();
 
+    /** The consumer protocol of groups (KIP-848). */
+    public static final Feature GROUPS = named("group.version").orElseThrow();
+
     /** The features of this release. */
     public static List<Feature> all() {
         return ALL;

@@ -40,6 +40,10 @@ class KeyTableTest {
                         entry("moldau.rules.max.rows", "unknown to Kafka"),
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),
                         entry("moldau.transaction.version", "unknown to Kafka"),
+                        entry("moldau.group.version", "unknown to Kafka"),
+                        // Kafka 3.9 ignores both with ZooKeeper.
+                        entry("group.consumer.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.consumer.migration.policy", "disabled -> bidirectional"),
                         entry("moldau.internal.topics.grow", "unknown to Kafka"),
                         entry("cordoned.log.dirs", "unknown to Kafka"),
                         entry("moldau.http.host", "unknown to Kafka"),
