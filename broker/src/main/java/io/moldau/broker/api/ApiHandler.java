@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ApiHandler<Q extends ApiMessage> {
 
+    /** What {@link #highestBesideOlderBrokers} returns for an API that older brokers do not have. */
+    int NOT_OFFERED = -1;
+
     /** The API that this handler serves. */
     ApiKey api();
 
@@ -26,6 +29,14 @@ public interface ApiHandler<Q extends ApiMessage> {
     /** The highest version offered to clients. */
     default int highestVersion() {
         return api().highestVersion();
+    }
+
+    /**
+     * The highest version offered while a live broker is Kafka 3.9 or a Moldau before 0.5.0, or {@link #NOT_OFFERED}.
+     * The versions above it are served all the same, because a connection keeps what it has negotiated.
+     */
+    default int highestBesideOlderBrokers() {
+        return highestVersion();
     }
 
     /** Whether only Moldau's own clients see the API in ApiVersions. */

@@ -11,15 +11,18 @@ import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.ApiVersion;
 import io.moldau.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
 import io.moldau.protocol.message.ApiVersionsResponse.SupportedFeatureKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
  * Lists the versions of each API that clients may use: those that have a handler, and none that the broker would
- * refuse. The one exception is in {@link #advertisedFrom}.
+ * refuse. The one exception is in {@link #advertisedFrom}. Beside older brokers the list is shorter: see
+ * {@link ApiHandler#highestBesideOlderBrokers}.
  *
  * <p>A client may send ApiVersions in a version that this broker does not know. The response is then encoded as version
  * 0, which every client can read, and lists the versions of ApiVersions alone (KIP-511).
@@ -32,28 +35,41 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     private static final int KNOWS_LEVEL_0 = 4;
 
     private final Supplier<FinalizedFeatures> features;
-    private final List<ApiVersion> offer;
-    private final List<ApiVersion> offerToMoldau;
-    private final ApiVersionsResponse refusal;
+    private final Offer whole;
+    private final Offer besideOlderBrokers;
+
+    /** @param refusal the answer to an unknown version of ApiVersions */
+    private record Offer(List<ApiVersion> toAll, List<ApiVersion> toMoldau, ApiVersionsResponse refusal) {}
 
     /** @param features the cluster's finalized features; any thread */
     ApiVersionsHandler(Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features) {
         this.features = features;
-        ApiVersion own = new ApiVersion(api().id(), (short) lowestVersion(), (short) highestVersion());
-        this.offer = offer(own, handlers.stream().filter(handler -> !handler.isOurs()));
-        this.offerToMoldau = offer(own, handlers.stream());
-        this.refusal = ApiVersionsResponse.builder()
-                .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
-                .apiKeys(List.of(own))
-                .build();
+        this.whole = offer(handlers, ApiHandler::highestVersion);
+        this.besideOlderBrokers = offer(handlers, ApiHandler::highestBesideOlderBrokers);
     }
 
-    private static List<ApiVersion> offer(ApiVersion own, Stream<? extends ApiHandler<?>> handlers) {
-        Stream<ApiVersion> others = handlers.map(handler ->
-                new ApiVersion(handler.api().id(), advertisedFrom(handler), (short) handler.highestVersion()));
-        return Stream.concat(Stream.of(own), others)
+    private Offer offer(Collection<? extends ApiHandler<?>> others, ToIntFunction<ApiHandler<?>> highest) {
+        List<ApiHandler<?>> handlers = new ArrayList<>(others);
+        handlers.add(this);
+        return new Offer(
+                versions(handlers.stream().filter(handler -> !handler.isOurs()), highest),
+                versions(handlers.stream(), highest),
+                ApiVersionsResponse.builder()
+                        .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+                        .apiKeys(versions(Stream.of(this), highest))
+                        .build());
+    }
+
+    private static List<ApiVersion> versions(Stream<ApiHandler<?>> handlers, ToIntFunction<ApiHandler<?>> highest) {
+        return handlers.filter(handler -> highest.applyAsInt(handler) != NOT_OFFERED)
+                .map(handler ->
+                        new ApiVersion(handler.api().id(), advertisedFrom(handler), (short) highest.applyAsInt(handler)))
                 .sorted(Comparator.comparingInt(ApiVersion::apiKey))
                 .toList();
+    }
+
+    private Offer offerWith(FinalizedFeatures now) {
+        return now.offersKafka4() ? whole : besideOlderBrokers;
     }
 
     /**
@@ -74,8 +90,9 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     public void handle(Request request, ApiVersionsRequest message) {
         request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
         FinalizedFeatures now = features.get();
+        Offer offer = offerWith(now);
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
-                .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offerToMoldau : offer)
+                .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offer.toMoldau() : offer.toAll())
                 .finalizedFeaturesEpoch(now.epoch());
         if (now.epoch() >= 0) {
             short lowest = (short) (request.header().apiVersion() < KNOWS_LEVEL_0 ? 1 : 0);
@@ -93,6 +110,6 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     /** Answers a request in a version that is not offered, whose body cannot be read. */
     void refuse(Request request) {
-        request.respond(refusal, FALLBACK_VERSION);
+        request.respond(offerWith(features.get()).refusal(), FALLBACK_VERSION);
     }
 }

@@ -37,6 +37,11 @@ public abstract class GuardedHandler<Q extends ApiMessage> implements ApiHandler
     }
 
     @Override
+    public final int highestBesideOlderBrokers() {
+        return guarded.highestBesideOlderBrokers();
+    }
+
+    @Override
     public final boolean isOurs() {
         return guarded.isOurs();
     }

@@ -126,7 +126,9 @@ public final class FeatureLevels {
                 LOG.info("the cluster has {} {}", feature.name(), levels.get(feature));
             }
         }
-        inForce = FinalizedFeatures.of(levels);
+        inForce = FinalizedFeatures.of(levels)
+                .offeringKafka4((knowsAll || inForce.offersKafka4())
+                        && brokers.values().stream().allMatch(BrokerAbilities::servesKafka4));
         if (inForce.hasEpochPerTransaction()) {
             mayHaveProducersOfVersion2 = true;
         }

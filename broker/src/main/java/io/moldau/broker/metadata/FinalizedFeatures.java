@@ -13,8 +13,9 @@ import java.util.Map;
  *
  * @param epoch orders the values, even across brokers; −1 while nothing is known
  * @param levels a feature that is missing has level 0
+ * @param offersKafka4 whether every live broker serves the APIs and versions of Kafka 4.4, so that they are offered
  */
-public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels) {
+public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels, boolean offersKafka4) {
 
     /**
      * The transaction version in which the end of a transaction raises the epoch of its producer, and partitions become
@@ -23,6 +24,16 @@ public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels) {
     public static final int EPOCH_PER_TRANSACTION = 2;
 
     public static final FinalizedFeatures UNKNOWN = new FinalizedFeatures(-1, Map.of());
+
+    /** The features of a cluster that has an older broker. */
+    public FinalizedFeatures(long epoch, Map<Feature, Integer> levels) {
+        this(epoch, levels, false);
+    }
+
+    /** These levels, with or without the APIs of Kafka 4.4. */
+    public FinalizedFeatures offeringKafka4(boolean isOffered) {
+        return new FinalizedFeatures(epoch, levels, isOffered);
+    }
 
     /** The features of a cluster with these levels. */
     public static FinalizedFeatures of(Map<Feature, Integer> levels) {

@@ -44,6 +44,11 @@ public record BrokerAbilities(boolean coordinatesTransactions, Map<Feature, Inte
         return feature.key().replace('.', '_');
     }
 
+    /** Whether the broker serves the APIs of Kafka 4.4, which came in one release with the consumer protocol. */
+    public boolean servesKafka4() {
+        return highest(Feature.GROUPS) > 0;
+    }
+
     /** The highest level that the broker knows; 0 for a Kafka broker. */
     public int highest(Feature feature) {
         return levels.getOrDefault(feature, 0);
