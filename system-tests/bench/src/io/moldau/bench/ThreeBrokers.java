@@ -1,14 +1,11 @@
 package io.moldau.bench;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.Host;
 import io.moldau.process.JavaProcess;
-import io.moldau.process.Limits;
-import io.moldau.process.Log4j;
+import io.moldau.process.KraftBroker;
 import io.moldau.process.Ports;
 import io.moldau.process.ZooKeeperProcess;
 import java.io.IOException;
@@ -77,10 +74,9 @@ final class ThreeBrokers implements AutoCloseable {
         this.checkout = checkout;
         this.directory = BrokerFixture.freshDirectory("bench-" + mode + (checkout == null ? "" : "-baseline"));
         if (mode == Mode.KAFKA_KRAFT) {
-            String clusterId = Uuid.randomUuid().toString();
+            Uuid clusterId = Uuid.randomUuid();
             for (int id : ids) {
-                JavaProcess tool = kafka(id, "kafka.tools.StorageTool", "format", "-t", clusterId, "-c");
-                assertThat(tool.awaitExit(Limits.HANG)).as(tool::tail).isZero();
+                KraftBroker.format(home(id), settings(id), jvmOptions(), clusterId);
             }
         }
     }
@@ -101,7 +97,7 @@ final class ThreeBrokers implements AutoCloseable {
         running.put(
                 id,
                 switch (mode) {
-                    case KAFKA_KRAFT -> kafka(id, "kafka.Kafka");
+                    case KAFKA_KRAFT -> KraftBroker.launch(home(id), settings(id), jvmOptions());
                     case KAFKA_ZOOKEEPER -> BrokerKind.KAFKA.launch(Host.LOCAL, home(id), settings(id), jvmOptions());
                     case MOLDAU_QUORUM, MOLDAU_ZOOKEEPER ->
                         BrokerKind.launchMoldau(Host.LOCAL, home(id), settings(id), jvmOptions(), moldau());
@@ -132,17 +128,6 @@ final class ThreeBrokers implements AutoCloseable {
         return options;
     }
 
-    private JavaProcess kafka(int id, String... command) throws IOException {
-        return JavaProcess.start(
-                "KRaft",
-                home(id).resolve("broker.out"),
-                Stream.concat(jvmOptions().stream(), Stream.of(Log4j.warnings(home(id))))
-                        .toList(),
-                ClassPaths.kafkaTools("4.3.1"),
-                Stream.concat(Stream.of(command), Stream.of(settings(id).toString()))
-                        .toList());
-    }
-
     private Path settings(int id) throws IOException {
         Properties settings = new Properties();
         settings.put("log.dirs", data(id).toString());
@@ -150,12 +135,7 @@ final class ThreeBrokers implements AutoCloseable {
         String listeners =
                 moreSettings.getOrDefault("security.inter.broker.protocol", "PLAINTEXT") + "://" + address(id);
         if (mode == Mode.KAFKA_KRAFT) {
-            settings.put("node.id", Integer.toString(id));
-            settings.put("listeners", listeners + ",CONTROLLER://" + controllers.get(id));
-            settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT");
-            settings.put("process.roles", "broker,controller");
-            settings.put("controller.listener.names", "CONTROLLER");
-            settings.put("controller.quorum.voters", voters(controllers));
+            settings.putAll(KraftBroker.roles(id, listeners, controllers.get(id), voters(controllers)));
         } else {
             settings.put("broker.id", Integer.toString(id));
             settings.put("listeners", listeners);
