@@ -62,7 +62,7 @@ public abstract class FeatureChange extends AdminCommand {
     }
 
     /** {@code moldau feature lower}. */
-    @Command(description = "Lowers the level of a feature, or turns it off. Clients may keep running.")
+    @Command(description = "Lowers the level of a feature, or turns it off.")
     public static final class Lower extends FeatureChange {
 
         /** A command that writes to {@code console}. */
@@ -101,6 +101,12 @@ public abstract class FeatureChange extends AdminCommand {
                                 raises
                                         ? "Producers that start from now on get it."
                                         : "A running producer changes its protocol within its next three transactions.");
+            } else if (!dryRun && name.equals(Feature.GROUPS.name())) {
+                console.out()
+                        .println(
+                                raises
+                                        ? "Consumers may use group.protocol=consumer."
+                                        : "Consumers with group.protocol=consumer fail; their offsets stay.");
             }
         }
     }

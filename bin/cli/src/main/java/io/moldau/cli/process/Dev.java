@@ -4,6 +4,7 @@ import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.Feature;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.server.BrokerLauncher;
@@ -180,6 +181,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty(TopicCreationConfig.GROW, "true");
+        properties.setProperty(Feature.GROUPS.key(), "1");
         properties.setProperty("default.replication.factor", replicas);
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);

@@ -118,7 +118,7 @@ class FeatureLevelsTest {
     private void join(int id, boolean isKafka) {
         Endpoint endpoint = new Endpoint(OneBroker.LISTENER, SecurityProtocol.PLAINTEXT, "h" + id, 9092);
         String registration = new String(new BrokerNode(List.of(endpoint), null, -1, 0).encode(), UTF_8);
-        String field = ",\"moldau_transaction_version\":2";
+        String field = ",\"moldau_group_version\":1,\"moldau_transaction_version\":2";
         assertThat(registration).contains(field);
         commit(StoreOp.create(
                 StorePaths.broker(id), (isKafka ? registration.replace(field, "") : registration).getBytes(UTF_8)));
@@ -148,6 +148,18 @@ class FeatureLevelsTest {
         assertThat(List.of(mixed, last))
                 .as("clients believe the highest epoch")
                 .allMatch(off -> off.epoch() > Math.max(two.epoch(), again.epoch()));
+    }
+
+    @Test
+    void theEpochFollowsTheTransactionVersionAlone() {
+        ask(Feature.GROUPS.name(), 1, UPGRADE, false);
+        assertThat(levels.inForce().level(Feature.GROUPS)).isOne();
+        assertThat(levels.inForce().epoch()).isEqualTo(Long.MAX_VALUE);
+        update(2, UPGRADE);
+        assertThat(levels.inForce().epoch()).isZero();
+        ask(Feature.GROUPS.name(), 0, DOWNGRADE, false);
+        assertThat(levels.inForce())
+                .isEqualTo(new FinalizedFeatures(0, Map.of(Feature.GROUPS, 0, Feature.TRANSACTIONS, 2)));
     }
 
     @Test
