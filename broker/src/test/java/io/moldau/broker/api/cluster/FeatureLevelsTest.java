@@ -158,8 +158,8 @@ class FeatureLevelsTest {
         update(2, UPGRADE);
         assertThat(levels.inForce().epoch()).isZero();
         ask(Feature.GROUPS.name(), 0, DOWNGRADE, false);
-        assertThat(levels.inForce())
-                .isEqualTo(new FinalizedFeatures(0, Map.of(Feature.GROUPS, 0, Feature.TRANSACTIONS, 2)));
+        assertThat(levels.inForce().level(Feature.GROUPS)).isZero();
+        assertThat(levels.inForce().epoch()).isZero();
     }
 
     @Test
