@@ -2,7 +2,8 @@ package io.moldau.broker.maintenance.scan;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.pattern.BoundedPatterns;
+import io.moldau.broker.pattern.PatternSyntax;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.FieldPredicate;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class ScanPattern implements FieldPredicate {
     static final int MAX_LENGTH = 1_000;
 
-    private static final int MAX_EXPANDED_LENGTH = 200_000;
     private static final int MAX_INSTRUCTIONS = 2_000;
 
     /** A step cannot end within a record: this limits it to a few seconds in the worst case. */
@@ -51,21 +51,11 @@ final class ScanPattern implements FieldPredicate {
     }
 
     private static Pattern compile(String expression, boolean ignoreCase) {
-        if (PatternSyntax.expandedLength(expression) > MAX_EXPANDED_LENGTH) {
-            throw invalid("is too complex: use smaller counts in its repetitions");
-        }
-        if (PatternSyntax.mayFoldForever(expression, ignoreCase)) {
-            throw invalid("cannot ignore case, as it has \\x{...}, or a letter or a range that reaches U+1C80");
-        }
         try {
-            Pattern compiled =
-                    Pattern.compile(expression, Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE : 0));
-            if (compiled.programSize() > MAX_INSTRUCTIONS) {
-                throw invalid("is too complex: it needs more than " + MAX_INSTRUCTIONS + " instructions");
-            }
-            return compiled;
-        } catch (PatternSyntaxException e) {
-            throw invalid("is not in RE2's syntax: " + e.getDescription() + ": " + e.getPattern());
+            return BoundedPatterns.compile(
+                    expression, Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE : 0), MAX_INSTRUCTIONS);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
         }
     }
 

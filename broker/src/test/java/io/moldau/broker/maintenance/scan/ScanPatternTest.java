@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.pattern.PatternSyntax;
 import io.moldau.protocol.api.ApiException;
 import java.lang.reflect.Method;
 import java.util.Set;

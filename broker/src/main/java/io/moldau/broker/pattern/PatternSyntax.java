@@ -1,10 +1,10 @@
-package io.moldau.broker.maintenance.scan;
+package io.moldau.broker.pattern;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What the text of an RE2 expression reveals before it is compiled. Each answer errs on the safe side. */
-final class PatternSyntax {
+public final class PatternSyntax {
     private static final String LITERAL = "[^\\\\.+*?()|\\[\\]{}^$]|\\\\\\p{Punct}";
     private static final Pattern ONLY_LITERALS = Pattern.compile("(?:" + LITERAL + ")*+");
 
@@ -26,12 +26,12 @@ final class PatternSyntax {
     private PatternSyntax() {}
 
     /** Whether the expression matches its {@link #requiredLiteral} and nothing else. */
-    static boolean isLiteral(String expression) {
+    public static boolean isLiteral(String expression) {
         return ONLY_LITERALS.matcher(expression).matches();
     }
 
     /** A text that every match contains; may be empty. */
-    static String requiredLiteral(String expression) {
+    public static String requiredLiteral(String expression) {
         if (expression.contains("|") && !isLiteral(expression)) {
             return "";
         }
@@ -65,7 +65,7 @@ final class PatternSyntax {
     }
 
     /** RE2/J 1.8 loops forever when it folds the case of nine Cyrillic letters that are newer than its tables. */
-    static boolean mayFoldForever(String expression, boolean ignoreCase) {
+    public static boolean mayFoldForever(String expression, boolean ignoreCase) {
         return (ignoreCase || IGNORE_CASE_FLAG.matcher(expression).find())
                 && UNFOLDABLE.matcher(expression).find();
     }
