@@ -7,11 +7,14 @@ import java.util.Set;
  * One API: a request and its response, which share their versions.
  *
  * @param betweenBrokersFrom the first version that brokers send to each other; beyond the last version if there is none
+ * @param newerFrom the first version that neither Kafka 3.9 nor Moldau 0.4.0 has; beyond the last version if the
+ *     schema names none
  */
 public record Api(
         int key,
         String name,
         int betweenBrokersFrom,
+        int newerFrom,
         Set<Trait> traits,
         MessageSchema request,
         MessageSchema response) {

@@ -22,7 +22,7 @@ final class ApiKeyEmitter {
         for (int i = 0; i < apis.size(); i++) {
             Api api = apis.get(i);
             out.line(
-                    "$($, \"$\", $, $, $, $, $)$",
+                    "$($, \"$\", $, $, $, $, $, $)$",
                     api.constant(),
                     api.key(),
                     api.name(),
@@ -30,6 +30,7 @@ final class ApiKeyEmitter {
                     api.versions().high(),
                     api.flexibleFrom(),
                     api.betweenBrokersFrom(),
+                    api.newerFrom(),
                     api.traits().stream().mapToInt(Trait::bit).sum(),
                     i + 1 < apis.size() ? "," : ";");
         }
@@ -43,15 +44,17 @@ final class ApiKeyEmitter {
         out.line("private final short highestVersion;");
         out.line("private final int flexibleFrom;");
         out.line("private final int betweenBrokersFrom;");
+        out.line("private final int newerFrom;");
         out.line("private final int traits;").blank();
         out.line("ApiKey(int id, String apiName, int lowestVersion, int highestVersion, int flexibleFrom,"
-                + " int betweenBrokersFrom, int traits) {");
+                + " int betweenBrokersFrom, int newerFrom, int traits) {");
         out.line("this.id = (short) id;");
         out.line("this.apiName = apiName;");
         out.line("this.lowestVersion = (short) lowestVersion;");
         out.line("this.highestVersion = (short) highestVersion;");
         out.line("this.flexibleFrom = flexibleFrom;");
         out.line("this.betweenBrokersFrom = betweenBrokersFrom;");
+        out.line("this.newerFrom = newerFrom;");
         out.line("this.traits = traits;").line("}");
         method(
                 "The API with this id, or null",
@@ -61,6 +64,10 @@ final class ApiKeyEmitter {
         method("The name in Kafka's protocol guide, as in {@code LeaderAndIsr}", "String apiName()", "apiName");
         method("The first version that has a codec", "short lowestVersion()", "lowestVersion");
         method("The last version that has a codec", "short highestVersion()", "highestVersion");
+        method(
+                "The last version below those that the schema calls newer than Kafka 3.9 and Moldau 0.4.0",
+                "int highestOlderVersion()",
+                "newerFrom - 1");
         method(
                 "Whether this version has a codec",
                 "boolean hasVersion(int version)",

@@ -216,6 +216,33 @@ final class RecordEmitter {
         }
         out.line(")$ {", suffix);
         cutErrorTexts(struct);
+        if (api != null) {
+            olderConstructor(struct, api.newerFrom());
+        }
+    }
+
+    private void olderConstructor(Struct struct, int newerFrom) {
+        List<Field> older = struct.fields().stream()
+                .filter(field -> field.versions().low() < newerFrom)
+                .toList();
+        if (older.size() == struct.fields().size()) {
+            return;
+        }
+        String parameters = older.stream()
+                .map(field -> JavaTypes.declared(field) + " " + field.name())
+                .collect(Collectors.joining(", "));
+        String arguments = struct.fields().stream()
+                .map(field -> older.contains(field) ? field.name() : typedDefault(field))
+                .collect(Collectors.joining(", "));
+        out.blank().line("/** The fields of the versions from $ on have their defaults. */", newerFrom);
+        out.line("public $($) {", struct.name(), parameters);
+        out.line("this($);", arguments).line("}");
+    }
+
+    /** Unlike an assignment, an argument does not narrow an int. */
+    private static String typedDefault(Field field) {
+        String type = JavaTypes.declared(field);
+        return (type.equals("short") || type.equals("byte") ? "(" + type + ") " : "") + JavaTypes.defaultValue(field);
     }
 
     /** Constants for code that depends on whether the peer's version has a field. */

@@ -35,7 +35,9 @@ import java.util.stream.Stream;
  * {@code {"Close": 1, "fields": [ ... ]}}. Entries named {@code about} are comments.
  *
  * <p>Before its fields an API names its {@link Trait traits}, and in {@code "betweenBrokers": "4+"} the versions that
- * brokers send to each other.
+ * brokers send to each other. {@code "newer": "13+"} names the versions that neither Kafka 3.9 nor Moldau 0.4.0 has:
+ * brokers do not offer them beside those, only a call that requires one is sent in it, and each record has a constructor
+ * without their fields.
  */
 public final class SchemaReader {
 
@@ -104,7 +106,8 @@ public final class SchemaReader {
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         json.path("traits").forEach(word -> traits.add(Trait.named(word.asText())));
         int betweenBrokersFrom = firstOf(json, "betweenBrokers", request.versions());
-        return new Api(json.path("key").asInt(), name, betweenBrokersFrom, traits, request, response);
+        int newerFrom = firstOf(json, "newer", request.versions());
+        return new Api(json.path("key").asInt(), name, betweenBrokersFrom, newerFrom, traits, request, response);
     }
 
     private static MessageSchema data(JsonNode json) {
