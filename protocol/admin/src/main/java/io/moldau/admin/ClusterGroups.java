@@ -1,17 +1,11 @@
 package io.moldau.admin;
 
-import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ApiMessage;
-import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.DeleteGroupsRequest;
 import io.moldau.protocol.message.DeleteGroupsResponse;
-import io.moldau.protocol.message.DescribeGroupsRequest;
-import io.moldau.protocol.message.DescribeGroupsResponse;
-import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
-import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
 import io.moldau.protocol.message.ListGroupsRequest;
 import io.moldau.protocol.message.ListGroupsResponse;
 import io.moldau.protocol.message.OffsetCommitRequest;
@@ -24,6 +18,7 @@ import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
 import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetFetchRequest;
 import io.moldau.protocol.message.OffsetFetchResponse;
+import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartition;
 import io.moldau.protocol.transport.client.CoordinatorClient.Kind;
 import java.util.Collection;
 import java.util.Comparator;
@@ -69,58 +64,42 @@ final class ClusterGroups implements GroupAdmin {
 
     @Override
     public CompletableFuture<GroupDescription> describe(String group) {
-        DescribeGroupsRequest request =
-                DescribeGroupsRequest.builder().groups(List.of(group)).build();
-        return router.retry(() -> coordinator(group)
-                .thenCompose(broker -> router.sendToBroker(
-                        broker,
-                        request,
-                        request.apiKey().highestVersion(),
-                        DescribeGroupsResponse.class,
-                        answer -> description(answer.groups().get(0), broker))));
-    }
-
-    private static GroupDescription description(DescribedGroup group, int coordinator) {
-        ResponseErrors.check(group.errorCode());
-        boolean consumers = group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
-        return new GroupDescription(
-                new GroupListing(group.groupId(), group.groupState(), group.protocolType(), "classic", coordinator),
-                group.protocolData(),
-                group.members().stream()
-                        .map(member -> description(member, consumers))
-                        .toList());
-    }
-
-    private static MemberDescription description(DescribedGroupMember member, boolean consumer) {
-        return new MemberDescription(
-                member.memberId(),
-                member.groupInstanceId(),
-                member.clientId(),
-                member.clientHost(),
-                consumer ? ConsumerAssignment.read(member.memberAssignment()) : List.of());
+        return router.retry(
+                () -> coordinator(group).thenCompose(broker -> new GroupLookup(router, broker, group).describe()));
     }
 
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> committed(String group) {
+        return fetch(group, OffsetFetchResponsePartition::committedOffset);
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Integer>> committedLeaderEpochs(String group) {
+        return fetch(group, OffsetFetchResponsePartition::committedLeaderEpoch);
+    }
+
+    private <T extends Number> CompletableFuture<Map<TopicPartition, T>> fetch(
+            String group, Function<OffsetFetchResponsePartition, T> value) {
         OffsetFetchRequest request =
                 OffsetFetchRequest.builder().groupId(group).topics(null).build();
         return sendToCoordinator(
-                group, request, LAST_FETCH_OF_ONE, OffsetFetchResponse.class, ClusterGroups::committedOffsets);
+                group, request, LAST_FETCH_OF_ONE, OffsetFetchResponse.class, answer -> known(answer, value));
     }
 
-    private static Map<TopicPartition, Long> committedOffsets(OffsetFetchResponse answer) {
+    /** Leaves out the negative values, which stand for none. */
+    private static <T extends Number> Map<TopicPartition, T> known(
+            OffsetFetchResponse answer, Function<OffsetFetchResponsePartition, T> value) {
         ResponseErrors.check(answer.errorCode());
-        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        Map<TopicPartition, T> values = new TreeMap<>();
         answer.topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     ResponseErrors.check(partition.errorCode());
-                    if (partition.committedOffset() >= 0) {
-                        offsets.put(
-                                new TopicPartition(topic.name(), partition.partitionIndex()),
-                                partition.committedOffset());
+                    T each = value.apply(partition);
+                    if (each.longValue() >= 0) {
+                        values.put(new TopicPartition(topic.name(), partition.partitionIndex()), each);
                     }
                 }));
-        return offsets;
+        return values;
     }
 
     @Override

@@ -19,11 +19,16 @@ public interface GroupAdmin {
     /** The groups that one broker coordinates. */
     CompletableFuture<List<GroupListing>> list(int broker);
 
-    /** One group with its members; its state is {@link GroupListing#DEAD} if the group does not exist. */
+    /** One group of either type with its members; its state is {@link GroupListing#DEAD} if it does not exist. */
     CompletableFuture<GroupDescription> describe(String group);
 
     /** The committed offset of the group in each partition that has one; empty for an unknown group. */
     CompletableFuture<Map<TopicPartition, Long>> committed(String group);
+
+    /** The leader epoch that the group has committed with its offset, in each partition that has one. */
+    default CompletableFuture<Map<TopicPartition, Integer>> committedLeaderEpochs(String group) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
 
     /**
      * Commits offsets for a group without members, and creates the group if it does not exist.

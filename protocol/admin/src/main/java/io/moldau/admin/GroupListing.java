@@ -18,6 +18,12 @@ public record GroupListing(String group, String state, String protocolType, Stri
     /** The state of a group that does not exist. */
     public static final String DEAD = "Dead";
 
+    /** The type of a group whose members join and sync, and compute the assignment themselves. */
+    public static final String CLASSIC = "classic";
+
+    /** The type of a group of the consumer protocol (KIP-848), whose coordinator assigns the partitions. */
+    public static final String CONSUMER = "consumer";
+
     /**
      * The constructor of version 0.1.0.
      *
