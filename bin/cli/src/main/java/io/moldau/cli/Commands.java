@@ -41,6 +41,7 @@ import io.moldau.cli.kafka.KafkaDeleteRecords;
 import io.moldau.cli.kafka.KafkaDumpLog;
 import io.moldau.cli.kafka.KafkaFeatures;
 import io.moldau.cli.kafka.KafkaGetOffsets;
+import io.moldau.cli.kafka.KafkaGroups;
 import io.moldau.cli.kafka.KafkaLeaderElection;
 import io.moldau.cli.kafka.KafkaLogDirs;
 import io.moldau.cli.kafka.KafkaMetadataQuorum;
@@ -332,6 +333,7 @@ final class Commands {
                 .add("kafka-delete-records", "", c -> new KafkaDeleteRecords(c, admins))
                 .add("kafka-features", "", c -> new KafkaFeatures(c, admins))
                 .add("kafka-get-offsets", "", c -> new KafkaGetOffsets(c, admins))
+                .add("kafka-groups", "", c -> new KafkaGroups(c, admins))
                 .add("kafka-broker-api-versions", "", c -> new KafkaBrokerApiVersions(c, admins))
                 .add("kafka-dump-log", "", KafkaDumpLog::new)
                 .add("kafka-producer-perf-test", "", KafkaProducerPerfTest::new)

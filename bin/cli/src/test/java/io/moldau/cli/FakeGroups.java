@@ -2,6 +2,7 @@ package io.moldau.cli;
 
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
@@ -21,6 +22,8 @@ public final class FakeGroups implements GroupAdmin {
     private final Map<String, List<MemberDescription>> members = new TreeMap<>();
     private final Map<String, Map<TopicPartition, Long>> offsets = new TreeMap<>();
 
+    private final Map<String, Epochs> epochs = new TreeMap<>();
+
     /** The brokers that do not answer. */
     public final SortedMap<Integer, String> missing = new TreeMap<>();
 
@@ -29,6 +32,12 @@ public final class FakeGroups implements GroupAdmin {
         members.put(name, List.of(those));
         offsets.put(name, new TreeMap<>());
         return this;
+    }
+
+    /** Adds a group of the consumer protocol. */
+    public FakeGroups reconciling(String name, Epochs itsEpochs, MemberDescription... those) {
+        epochs.put(name, itsEpochs);
+        return group(name, those);
     }
 
     public Map<TopicPartition, Long> offsets(String group) {
@@ -54,6 +63,9 @@ public final class FakeGroups implements GroupAdmin {
     }
 
     private GroupListing listing(String group) {
+        if (epochs.containsKey(group)) {
+            return new GroupListing(group, "Reconciling", "consumer", GroupListing.CONSUMER, 1);
+        }
         List<MemberDescription> those = members.get(group);
         String state = those == null ? GroupListing.DEAD : those.isEmpty() ? GroupListing.EMPTY : "Stable";
         return new GroupListing(group, state, those == null ? "" : "consumer", "classic", 1);
@@ -63,7 +75,7 @@ public final class FakeGroups implements GroupAdmin {
     public CompletableFuture<GroupDescription> describe(String group) {
         List<MemberDescription> those = members.getOrDefault(group, List.of());
         return CompletableFuture.completedFuture(
-                new GroupDescription(listing(group), those.isEmpty() ? "" : "range", those));
+                new GroupDescription(listing(group), those.isEmpty() ? "" : "range", those, epochs.get(group)));
     }
 
     @Override

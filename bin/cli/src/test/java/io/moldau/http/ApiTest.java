@@ -65,7 +65,7 @@ class ApiTest {
 
         assertThat(get("/lag"))
                 .isEqualTo(
-                        "[{\"group\":\"billing\",\"state\":\"Empty\",\"partitions\":2,\"lag\":3,\"lag_seconds\":30}]\n");
+                        "[{\"group\":\"billing\",\"state\":\"Empty\",\"partitions\":2,\"lag\":3,\"lag_seconds\":30,\"type\":\"classic\"}]\n");
         assertThat(get("/groups/billing")).contains("\"committed\":1,\"end\":3,\"lag\":2,\"lag_seconds\":30");
         assertThat(get("/offsets")).contains("{\"topic\":\"orders\",\"partition\":1,\"start\":5,\"end\":6}");
     }

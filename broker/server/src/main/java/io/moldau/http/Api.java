@@ -149,7 +149,7 @@ final class Api implements Resource {
             case "groups" ->
                 query.parameters().containsKey("group")
                         ? group(query.parameters().get("group"), "", query)
-                        : found(Futures.await(admin.groups().list()), GroupReport::list);
+                        : found(Futures.await(admin.groups().list()), GroupReport::listWithTypes);
             case "schema" ->
                 rows(SchemaReport.list(Futures.await(admin.queries().schema())));
 

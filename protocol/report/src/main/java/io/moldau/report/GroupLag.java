@@ -53,14 +53,15 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
     /** One row for each group: the sum of its lag, and the age of the oldest record that it has not consumed. */
     public static Listing list(List<GroupLag> lags) {
-        Listing listing = new Listing("group", "state", "partitions", "lag", "lag_seconds");
+        Listing listing = new Listing("group", "state", "partitions", "lag", "lag_seconds", "type");
         for (GroupLag lag : lags) {
             listing.row(
                     lag.group().group(),
                     lag.group().state(),
                     lag.partitions().size(),
                     PartitionLag.sum(lag.partitions()),
-                    PartitionLag.maxSeconds(lag.partitions()).orElse(null));
+                    PartitionLag.maxSeconds(lag.partitions()).orElse(null),
+                    GroupReport.type(lag.group()));
         }
         return listing;
     }

@@ -3,9 +3,11 @@ package io.moldau.report;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
+import io.moldau.protocol.api.MemberStatus;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.relations.MemberRow;
 import java.time.Instant;
@@ -68,17 +70,19 @@ public record GroupReport(
         return listing;
     }
 
+    /** One row for each group, which ends with its type. */
+    public static Listing listWithTypes(List<GroupListing> groups) {
+        return list(groups).with("type", groups, GroupReport::type);
+    }
+
+    /** The type of a group. A broker that names none has only classic groups. */
+    public static String type(GroupListing group) {
+        return group.type().isEmpty() ? GroupListing.CLASSIC : group.type();
+    }
+
     /** One row for each member. */
     public Listing members() {
-        List<MemberRow> rows = group.members().stream()
-                .map(each -> new MemberRow(
-                        group.listing().group(),
-                        each.memberId(),
-                        each.instanceId(),
-                        each.clientId(),
-                        each.host(),
-                        each.assignment()))
-                .toList();
+        List<MemberRow> rows = memberRows();
         return Listing.of(
                         MemberRow.VIEW,
                         rows.stream(),
@@ -87,6 +91,38 @@ public record GroupReport(
                         "client_id as client",
                         "host")
                 .with("partitions", rows, MemberRow::assignment);
+    }
+
+    /** One row for each member, with what only a group of the consumer protocol knows of it. */
+    public Listing statuses() {
+        return withStatuses(Listing.of(MemberRow.VIEW, memberRows().stream(), "member_id as member"));
+    }
+
+    private Listing withStatuses(Listing members) {
+        List<MemberRow> rows = memberRows();
+        return members.with("type", rows, MemberRow::type)
+                .with("epoch", rows, MemberRow.ofStatus(MemberStatus::epoch))
+                .with(
+                        "progress",
+                        rows,
+                        MemberRow.ofStatus(status -> status.progress().toString()))
+                .with("rack", rows, MemberRow.ofStatus(MemberStatus::rack))
+                .with("topics", rows, MemberRow.ofStatus(MemberStatus::topics))
+                .with("pattern", rows, MemberRow.ofStatus(MemberStatus::pattern))
+                .with("target", rows, MemberRow.ofStatus(MemberStatus::target));
+    }
+
+    private List<MemberRow> memberRows() {
+        return group.members().stream()
+                .map(each -> new MemberRow(
+                        group.listing().group(),
+                        each.memberId(),
+                        each.instanceId(),
+                        each.clientId(),
+                        each.host(),
+                        each.assignment(),
+                        each.status()))
+                .toList();
     }
 
     /** One row for each partition. */
@@ -120,9 +156,20 @@ public record GroupReport(
         document.put("protocol_type", group.listing().protocolType());
         document.put("protocol", group.protocol());
         document.put("coordinator", group.listing().coordinator());
-        document.put("members", members().maps());
+        document.put(
+                "members",
+                withStatuses(members())
+                        .with("unreleased", memberRows(), MemberRow.ofStatus(MemberStatus::unreleased))
+                        .maps());
         document.put("partitions", partitions().maps());
         document.put("missing", ClusterReport.missing(lags).maps());
+        Epochs epochs = group.epochs();
+        document.put("type", type(group.listing()));
+        document.put("epoch", epochs == null ? null : epochs.group());
+        document.put("target_epoch", epochs == null ? null : epochs.target());
+        document.put(
+                "held_up_by",
+                group.heldUpBy().stream().map(MemberDescription::memberId).toList());
         return document;
     }
 }

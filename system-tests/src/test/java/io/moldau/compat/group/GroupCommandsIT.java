@@ -58,7 +58,7 @@ class GroupCommandsIT {
 
                 await(() -> assertThat(run(0, "group", "list", "--format", "json"))
                         .isEqualTo("[{\"group\":\"billing\",\"state\":\"Stable\",\"protocol_type\":\"consumer\","
-                                + "\"coordinator\":1}]\n"));
+                                + "\"coordinator\":1,\"type\":\"classic\"}]\n"));
                 long behindSeconds = (Instant.now().toEpochMilli() - (lastMs - 5 * STEP_MS)) / 1000;
                 await(() -> {
                     String described = run(0, "group", "describe", "billing", "--format", "json");

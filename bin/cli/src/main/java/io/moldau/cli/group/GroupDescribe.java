@@ -2,10 +2,14 @@ package io.moldau.cli.group;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.GroupDescription;
+import io.moldau.admin.GroupDescription.Epochs;
+import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.protocol.api.MemberStatus;
+import io.moldau.protocol.api.MemberStatus.Progress;
 import io.moldau.report.Format;
 import io.moldau.report.GroupFinder;
 import io.moldau.report.GroupReport;
@@ -13,6 +17,9 @@ import io.moldau.report.Json;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,9 +28,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Shows the members of a group and its lag in each partition.",
-            "LAG counts the records after the committed offset, LAG-SECONDS is the age of the first of them."
+            "LAG counts the records after the committed offset, LAG-SECONDS is the age of the first of them.",
+            "A group of the type consumer also has epochs, each member's target, and the members that it waits for."
         })
 public final class GroupDescribe extends AdminCommand {
+
+    private static final int MAX_HOLDERS = 5;
 
     @Parameters(paramLabel = "<group>", description = "Name of the group")
     private String name = "";
@@ -54,16 +64,50 @@ public final class GroupDescribe extends AdminCommand {
         GroupDescription group = report.group();
         int size = group.members().size();
         out.println("Group " + group.listing().group() + " (" + group.listing().state() + "), "
-                + (group.protocol().isEmpty() ? "" : "protocol " + Untrusted.visible(group.protocol()) + ", ")
+                + protocol(group)
                 + (size == 0 ? "no members" : size == 1 ? "1 member" : size + " members")
                 + ", coordinator " + group.listing().coordinator());
         report.members().print(Format.TEXT, out);
         if (size > 0) {
             out.println();
         }
+        if (size > 0 && group.epochs() != null) {
+            report.statuses().print(Format.TEXT, out);
+            printHolders(group.heldUpBy(), out);
+            out.println();
+        }
         report.partitions().print(Format.TEXT, out);
         if (!report.hasCommitted()) {
             out.println("The group has not committed any offset.");
         }
+    }
+
+    private static String protocol(GroupDescription group) {
+        String name = Untrusted.visible(group.protocol());
+        Epochs epochs = group.epochs();
+        if (epochs == null) {
+            return name.isEmpty() ? "" : "protocol " + name + ", ";
+        }
+        return "type consumer, " + (name.isEmpty() ? "" : "assignor " + name + ", ") + "epoch " + epochs.group()
+                + ", target epoch " + epochs.target() + ", ";
+    }
+
+    private static void printHolders(List<MemberDescription> holders, PrintStream out) {
+        for (MemberDescription member : holders.subList(0, Math.min(holders.size(), MAX_HOLDERS))) {
+            out.println(Untrusted.visible("The group waits for " + member.memberId() + " (client " + member.clientId()
+                    + " at " + member.host() + ") to " + awaited(Objects.requireNonNull(member.status())) + "."));
+        }
+        if (holders.size() > MAX_HOLDERS) {
+            out.println("It waits for " + holders.size() + " members in all.");
+        }
+    }
+
+    private static String awaited(MemberStatus status) {
+        if (status.progress() == Progress.AWAY) {
+            return "return, or for its session to end";
+        }
+        return status.unreleased().isEmpty()
+                ? "learn of its target"
+                : status.unreleased().stream().map(Object::toString).collect(Collectors.joining(",", "release ", ""));
     }
 }

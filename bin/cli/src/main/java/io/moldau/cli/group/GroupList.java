@@ -9,19 +9,27 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.report.Format;
 import io.moldau.report.GroupReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code moldau group list}. */
-@Command(description = "Lists the consumer groups.")
+@Command(
+        description = {
+            "Lists the consumer groups.",
+            "The table ends with TYPE if a group has the type consumer (KIP-848)."
+        })
 public final class GroupList extends AdminCommand {
 
     /** As the protocol spells them, in the order in which a group enters them. */
     private static final List<String> STATES =
-            List.of("Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead");
+            List.of("Empty", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling", "Stable", "Dead");
+
+    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER);
 
     @Option(
             names = "--state",
@@ -29,6 +37,9 @@ public final class GroupList extends AdminCommand {
             split = ",",
             description = "Only groups in these states; may be repeated")
     private List<String> states = List.of();
+
+    @Option(names = "--type", paramLabel = "<type>", description = "Only groups of this type: classic or consumer")
+    private @Nullable String type;
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -40,20 +51,26 @@ public final class GroupList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        List<String> wanted = states.stream().map(GroupList::state).toList();
+        List<String> wanted =
+                states.stream().map(state -> oneOf(STATES, "state", state)).toList();
+        List<String> types = type == null ? List.of() : List.of(oneOf(TYPES, "type", type));
         PartialResult<List<GroupListing>> groups = Futures.await(admin.groups().list());
-        GroupReport.list(groups.found().stream()
-                        .filter(group -> wanted.isEmpty() || wanted.contains(group.state()))
-                        .toList())
-                .print(format.format(), console.out());
+        List<GroupListing> shown = groups.found().stream()
+                .filter(group -> wanted.isEmpty() || wanted.contains(group.state()))
+                .filter(group -> types.isEmpty() || types.contains(GroupReport.type(group)))
+                .toList();
+        // Scripts count the columns of the table, so it has one more only where the consumer protocol is in use.
+        boolean hasType = format.format() == Format.JSON
+                || shown.stream().anyMatch(group -> group.type().equals(GroupListing.CONSUMER));
+        (hasType ? GroupReport.listWithTypes(shown) : GroupReport.list(shown)).print(format.format(), console.out());
         groups.checkComplete();
     }
 
-    private static String state(String typed) {
-        return STATES.stream()
-                .filter(state -> state.equalsIgnoreCase(typed))
+    private static String oneOf(List<String> names, String what, String typed) {
+        return names.stream()
+                .filter(name -> name.equalsIgnoreCase(typed))
                 .findFirst()
-                .orElseThrow(() -> new Failure(
-                        "'" + typed + "' is not a group state; the states are: " + String.join(", ", STATES)));
+                .orElseThrow(() -> new Failure("'" + typed + "' is not a group " + what + "; the " + what + "s are: "
+                        + String.join(", ", names)));
     }
 }

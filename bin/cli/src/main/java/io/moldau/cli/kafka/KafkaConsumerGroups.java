@@ -1,19 +1,15 @@
 package io.moldau.cli.kafka;
 
+import com.google.re2j.PatternSyntaxException;
 import io.moldau.admin.Admin;
-import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
-import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.report.GroupReport;
-import io.moldau.report.PartitionLag;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -22,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -53,6 +48,12 @@ public final class KafkaConsumerGroups extends KafkaCommand {
 
         @Option(names = "--delete", description = "Delete groups without members")
         private boolean delete;
+
+        @Option(
+                names = "--validate-regex",
+                paramLabel = "<regex>",
+                description = "Check a pattern for a subscription, in the syntax of RE2")
+        private @Nullable String regex;
     }
 
     @ArgGroup(multiplicity = "1")
@@ -71,7 +72,10 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     @Option(names = "--members", description = "With --describe: the members")
     private boolean members;
 
-    @Option(names = "--verbose", description = "With --members: their partitions, too")
+    @Option(
+            names = "--verbose",
+            description =
+                    "With --describe: the partitions of members, and the epochs and targets of a group of the type consumer")
     private boolean verbose;
 
     @Option(
@@ -110,6 +114,9 @@ public final class KafkaConsumerGroups extends KafkaCommand {
 
     @Override
     int run(Admin admin, Console console) {
+        if (action.regex != null) {
+            return validate(action.regex, console.out()) ? 0 : 1;
+        }
         if (action.list) {
             PartialResult<List<GroupListing>> found =
                     Futures.await(admin.groups().list());
@@ -144,6 +151,18 @@ public final class KafkaConsumerGroups extends KafkaCommand {
         return missing == 0 ? 0 : 1;
     }
 
+    private static boolean validate(String regex, PrintStream out) {
+        String subject = "The regular expression `" + Untrusted.visible(regex) + "` is ";
+        try {
+            var unused = com.google.re2j.Pattern.compile(regex);
+            out.println(subject + "valid.");
+            return true;
+        } catch (PatternSyntaxException e) {
+            out.println(subject + "invalid: " + e.getDescription() + ".");
+            return false;
+        }
+    }
+
     private void list(List<GroupListing> found, PrintStream out) {
         if (type != null && !TYPES.matcher(type).matches()) {
             throw new Failure("--type " + type + " is not a list of these: classic, consumer");
@@ -169,10 +188,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
         for (GroupListing group : wanted) {
             List<Object> row = new ArrayList<>(List.of(group.group()));
             if (type != null) {
-                row.add(
-                        group.type().equals("classic")
-                                ? "Classic"
-                                : group.type().equals("consumer") ? "Consumer" : "Unknown");
+                row.add(KafkaGroups.typeName(group));
             }
             if (state != null) {
                 row.add(group.state());
@@ -226,102 +242,12 @@ public final class KafkaConsumerGroups extends KafkaCommand {
         } else if (!group.listing().state().equals("Stable")) {
             console.err().println("\nWarning: Consumer group '" + shown + "' is rebalancing.");
         }
-        Columns columns = members ? members(group) : state != null ? state(admin, group) : offsets(admin, group);
+        GroupTables tables = new GroupTables(admin, group, verbose);
+        Columns columns = members ? tables.members() : state != null ? tables.state() : tables.offsets();
         if (!group.isDead() || members) {
             console.out().println();
             columns.print(console.out());
         }
         return !group.isDead();
-    }
-
-    private static Columns offsets(Admin admin, GroupDescription group) {
-        GroupReport report = GroupReport.inRecords(admin, group);
-        Columns columns = new Columns(
-                new int[] {15, 15, 10, 15, 15, 15, 15, 15, 0},
-                "GROUP",
-                "TOPIC",
-                "PARTITION",
-                "CURRENT-OFFSET",
-                "LOG-END-OFFSET",
-                "LAG",
-                "CONSUMER-ID",
-                "HOST",
-                "CLIENT-ID");
-        for (PartitionLag lag : report.lags().all()) {
-            MemberDescription owner = report.owners().get(lag.partition());
-            columns.row(
-                    group.listing().group(),
-                    lag.partition().topic(),
-                    lag.partition().partition(),
-                    lag.committed(),
-                    lag.end(),
-                    lag.distance(),
-                    owner == null ? null : owner.memberId(),
-                    owner == null ? null : owner.host(),
-                    owner == null ? null : owner.clientId());
-        }
-        return columns;
-    }
-
-    private Columns members(GroupDescription group) {
-        boolean hasStatic = group.members().stream().anyMatch(member -> member.instanceId() != null);
-        List<String> titles = new ArrayList<>(List.of("GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"));
-        if (hasStatic) {
-            titles.add(2, "GROUP-INSTANCE-ID");
-        }
-        titles.add(verbose ? "ASSIGNMENT" : "");
-        int[] widths = new int[titles.size()];
-        Arrays.fill(widths, 15);
-        widths[widths.length - 1] = 0;
-        Columns columns = new Columns(widths, titles.toArray(String[]::new));
-        for (MemberDescription member : group.members()) {
-            List<Object> row = new ArrayList<>(List.of(
-                    group.listing().group(),
-                    member.memberId(),
-                    member.host(),
-                    member.clientId(),
-                    member.assignment().size()));
-            if (hasStatic) {
-                row.add(2, member.instanceId() == null ? "" : member.instanceId());
-            }
-            row.add(verbose ? assignment(member) : "");
-            columns.row(row.toArray());
-        }
-        return columns;
-    }
-
-    /** Such as {@code orders(0,1), payments(0)}. */
-    private static String assignment(MemberDescription member) {
-        return member.assignment().stream()
-                .collect(Collectors.groupingBy(
-                        TopicPartition::topic,
-                        TreeMap::new,
-                        Collectors.mapping(each -> Integer.toString(each.partition()), Collectors.joining(","))))
-                .entrySet()
-                .stream()
-                .map(topic -> topic.getKey() + "(" + topic.getValue() + ")")
-                .collect(Collectors.joining(", "));
-    }
-
-    private static Columns state(Admin admin, GroupDescription group) {
-        int id = group.listing().coordinator();
-        String coordinator = Futures.await(admin.cluster()).brokers().stream()
-                .filter(broker -> broker.id() == id)
-                .map(KafkaConsumerGroups::address)
-                .findFirst()
-                .orElse("");
-        Columns columns = new Columns(
-                new int[] {25, 25, 20, 15, 0}, "GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS");
-        columns.row(
-                group.listing().group(),
-                coordinator + "  (" + id + ")",
-                group.protocol(),
-                group.listing().state(),
-                group.members().size());
-        return columns;
-    }
-
-    private static String address(BrokerDescription broker) {
-        return broker.host() + ":" + broker.port();
     }
 }

@@ -70,7 +70,7 @@ class GroupCommandsTest {
 
         assertThat(console.out())
                 .isEqualTo(
-                        "[{\"group\":\"idle\",\"state\":\"Empty\",\"protocol_type\":\"consumer\",\"coordinator\":1}]\n");
+                        "[{\"group\":\"idle\",\"state\":\"Empty\",\"protocol_type\":\"consumer\",\"coordinator\":1,\"type\":\"classic\"}]\n");
     }
 
     @Test
@@ -80,7 +80,7 @@ class GroupCommandsTest {
         assertThat(console.err())
                 .isEqualTo("moldau: 'idle' is not a group state; the states are: Empty, PreparingRebalance, "
                         + "CompletingRebalance,"
-                        + " Stable, Dead\n");
+                        + " Assigning, Reconciling, Stable, Dead\n");
     }
 
     @Test
@@ -151,10 +151,10 @@ class GroupCommandsTest {
         run(this::describe, "idle", "--format", "json");
 
         assertThat(console.out())
-                .isEqualTo(
-                        "{\"group\":\"idle\",\"state\":\"Empty\",\"protocol_type\":\"consumer\",\"protocol\":\"\","
-                                + "\"coordinator\":1,\"members\":[],\"partitions\":[{\"topic\":\"gone\",\"partition\":0,"
-                                + "\"committed\":4,\"end\":null,\"lag\":null,\"lag_seconds\":null,\"member\":null}],\"missing\":[]}\n");
+                .isEqualTo("{\"group\":\"idle\",\"state\":\"Empty\",\"protocol_type\":\"consumer\",\"protocol\":\"\","
+                        + "\"coordinator\":1,\"members\":[],\"partitions\":[{\"topic\":\"gone\",\"partition\":0,"
+                        + "\"committed\":4,\"end\":null,\"lag\":null,\"lag_seconds\":null,\"member\":null}],\"missing\":[],"
+                        + "\"type\":\"classic\",\"epoch\":null,\"target_epoch\":null,\"held_up_by\":[]}\n");
     }
 
     @Test

@@ -19,6 +19,7 @@ const list = lags => [h(Missing, { brokers: lags.missing }), h(Table, {
   columns: [
     { name: 'Group', value: row => row.group, view: row => h('a', { href: '#' + path('groups', row.group) }, row.group) },
     { name: 'State', value: row => row.state, view: row => h(State, row) },
+    { name: 'Type', value: row => row.type },
     { name: 'Partitions', value: row => row.partitions, view: row => count(row.partitions), number: true },
     { name: 'Lag', value: row => row.lag, view: row => counted(row.lag, 'record'), number: true },
     { name: 'Behind by', value: row => row.lag_seconds, view: row => duration(row.lag_seconds), number: true },
@@ -30,10 +31,44 @@ export const Groups = () => [h('h1', null, 'Groups'), h(Live, { load: () => read
 
 const sum = rows => rows.reduce((total, row) => total + (row.lag || 0), 0)
 
+const listed = names => names.join(', ') || '–'
+
+const MAX_HOLDERS = 5
+
+const awaited = member => member.progress === 'away' ? 'return, or for its session to end'
+  : member.unreleased.length ? `release ${listed(member.unreleased)}` : 'learn of its target'
+
+const Holders = ({ group }) => {
+  const ids = new Set(group.held_up_by)
+  return ids.size > 0 && h(Notice, { kind: 'warn', title: `The group waits for ${counted(ids.size, 'member')}` },
+    group.members.filter(member => ids.has(member.member)).slice(0, MAX_HOLDERS).map(member =>
+      h('div', { key: member.member }, `For ${member.member} (client ${member.client} at ${member.host}) to ${awaited(member)}.`)))
+}
+
+// Only the coordinator of a group of the consumer protocol knows these.
+const Targets = ({ group }) => group.type === 'consumer' && group.members.length > 0 && h(Table, {
+  caption: 'Subscriptions and targets',
+  search: 'Search targets',
+  rows: group.members,
+  columns: [
+    { name: 'Member', value: row => row.member },
+    { name: 'Type', value: row => row.type || '–' },
+    { name: 'Epoch', value: row => row.epoch, number: true },
+    { name: 'Progress', value: row => row.progress, view: row => h(Badge, { kind: row.progress === 'settled' ? 'good' : 'warn' }, row.progress) },
+    { name: 'Rack', value: row => row.rack || '–' },
+    { name: 'Topics', value: row => listed(row.topics) },
+    { name: 'Pattern', value: row => row.pattern || '–' },
+    { name: 'Target', value: row => listed(row.target) }
+  ]
+})
+
 const one = group => [
   h(Missing, { brokers: group.missing }),
+  h(Holders, { group }),
   h(Tiles, { tiles: [
     ['State', h(State, group)],
+    ['Type', group.type, group.protocol],
+    ...group.type === 'consumer' ? [['Epoch', count(group.epoch), `target ${count(group.target_epoch)}`]] : [],
     ['Members', count(group.members.length)],
     ['Lag', count(sum(group.partitions)), 'records'],
     ['Behind by', duration(group.partitions.reduce((most, row) => Math.max(most, row.lag_seconds || 0), 0))],
@@ -63,9 +98,10 @@ const one = group => [
       { name: 'Member', value: row => row.member },
       { name: 'Client', value: row => row.client },
       { name: 'Host', value: row => row.host },
-      { name: 'Partitions', value: row => row.partitions.length, view: row => row.partitions.join(', ') || '–' }
+      { name: 'Partitions', value: row => row.partitions.length, view: row => listed(row.partitions) }
     ]
-  })
+  }),
+  h(Targets, { group })
 ]
 
 export const Group = ({ name }) => [

@@ -97,7 +97,8 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                         member.groupInstanceId(),
                         member.clientId(),
                         member.clientHost(),
-                        isOfConsumers ? ConsumerAssignment.read(member.memberAssignment()) : List.of()));
+                        isOfConsumers ? ConsumerAssignment.read(member.memberAssignment()) : List.of(),
+                        null));
     }
 
     private static Stream<AssignmentRow> assignmentsOf(GroupStatus status) {
