@@ -58,9 +58,9 @@ public final class ConsumeException extends RuntimeException {
     public static ConsumeException of(GroupFailure failure) {
         ErrorCode error = failure.error();
         Reason reason = switch (error) {
-            case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION -> Reason.NOT_A_MEMBER;
-            case REBALANCE_IN_PROGRESS -> Reason.REBALANCING;
-            case FENCED_INSTANCE_ID -> Reason.FENCED;
+            case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_MEMBER_EPOCH -> Reason.NOT_A_MEMBER;
+            case REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH -> Reason.REBALANCING;
+            case FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID -> Reason.FENCED;
             case UNKNOWN_TOPIC_OR_PARTITION -> Reason.REFUSED;
             default -> error.isRetriable() ? Reason.UNAVAILABLE : Reason.REFUSED;
         };

@@ -93,7 +93,10 @@ public final class Consumer<K, V> implements AutoCloseable, OffsetsByTime.Source
         subscribe(topics, RebalanceListener.NONE);
     }
 
-    /** Subscribes to the topics whose whole names match, including topics that are created later. */
+    /**
+     * Subscribes to the topics whose whole names match, including topics that are created later. With {@code
+     * group.protocol=consumer} the coordinator finds them, if the pattern means the same to it.
+     */
     public void subscribe(Pattern topics, RebalanceListener listener) {
         subscribe(new TopicSelection.Matching(topics), listener);
     }
@@ -299,8 +302,8 @@ public final class Consumer<K, V> implements AutoCloseable, OffsetsByTime.Source
 
     /**
      * Closes the consumer and its connections. First, within {@code timeout}, it waits for the commits in flight and
-     * runs their callbacks, commits what polls have returned if auto-commit is on, and leaves the group, unless the
-     * member is static. May be called again.
+     * runs their callbacks, commits what polls have returned if auto-commit is on, and leaves the group, in which a
+     * static member keeps its partitions. May be called again.
      */
     public void close(Duration timeout) {
         threadGuard.close(() -> {

@@ -103,7 +103,7 @@ public final class Consumers {
         ConsumerGroupConfig groupConfig = config.group();
         ConsumerGroup group = groupConfig == null
                 ? null
-                : new ConsumerGroup(config, groupConfig, client, clock, backoff, events::add);
+                : new ConsumerGroup(config, groupConfig, client, clock, runtime.random(), backoff, events::add);
         Assignment assignment = new Assignment(loop, fetcher, config.offsetReset(), group, consumerMetrics);
         GroupMember member = null;
         if (group != null && groupConfig != null) {

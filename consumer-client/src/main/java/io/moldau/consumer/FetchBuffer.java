@@ -123,7 +123,7 @@ final class FetchBuffer<K, V> {
             PartitionPosition position = assignment.current(fetch.fetched());
             if (position == null
                     || position.failure() != null
-                    || (!position.isPaused() && drain(fetch, position, records, max))) {
+                    || (position.isReadable() && drain(fetch, position, records, max))) {
                 metrics.recordFetch(fetch.fetched().partition(), fetch.fetched().bytes(), fetch.returned());
                 all.remove();
                 fetch.release();

@@ -29,6 +29,7 @@ final class PartitionPosition {
     private boolean started;
 
     private boolean paused;
+    private boolean revoking;
     private @Nullable ConsumeException failure;
     private boolean failureThrown;
 
@@ -91,6 +92,16 @@ final class PartitionPosition {
         ConsumeException taken = failureThrown ? null : failure;
         failureThrown |= failure != null;
         return taken;
+    }
+
+    /** Whether polls may return its records. */
+    boolean isReadable() {
+        return !paused && !revoking;
+    }
+
+    /** Polls return no more records, because the commit before the revocation would not cover them. */
+    void becomeRevoking() {
+        revoking = true;
     }
 
     boolean isPaused() {

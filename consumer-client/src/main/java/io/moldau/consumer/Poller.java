@@ -64,8 +64,7 @@ final class Poller<K, V> {
             member.onPoll();
         }
         assignment.startUnpositioned();
-        boolean revoking = member != null && member.rebalances().isRevoking();
-        return revoking ? List.of() : buffer.take(maxPollRecords);
+        return buffer.take(maxPollRecords);
     }
 
     /** The offset of the next record to return; waits while it is looked up. */

@@ -43,6 +43,9 @@ final class Rebalances {
     /** Whether a commit is in flight that has to end before partitions are revoked. */
     private boolean revoking;
 
+    /** Counts the revocations that began: the commit of an earlier one may end late. */
+    private int revocations;
+
     /** Why the member is out of the group; thrown by every poll until the user subscribes again. */
     private @Nullable ConsumeException failure;
 
@@ -64,14 +67,10 @@ final class Rebalances {
         return selection instanceof TopicSelection.Named named ? named.topics() : Set.of();
     }
 
-    /** Whether polls must return no records, because the commit before a revocation would not cover them. */
-    boolean isRevoking() {
-        return revoking;
-    }
-
     /** Subscribes, or subscribes to other topics. After a failure the member tries again to join. */
     void subscribe(TopicSelection newSelection, RebalanceListener newListener) {
         if (pendingEvents.removeIf(event -> event instanceof GroupEvent.Failed)) {
+            pendingEvents.removeIf(event -> event instanceof GroupEvent.Assigned);
             lose();
         }
         selection = newSelection;
@@ -123,7 +122,8 @@ final class Rebalances {
      * @throws ConsumeException if the member is out of the group, or a listener failed
      */
     void handleEvents() {
-        while (!revoking && !pendingEvents.isEmpty()) {
+        // A loss does not wait for that commit, whose coordinator may be out of reach.
+        while (!pendingEvents.isEmpty() && (!revoking || isLossWaiting())) {
             handle(pendingEvents.remove());
         }
         throwListenerFailure();
@@ -137,13 +137,13 @@ final class Rebalances {
             if (join.lost()) {
                 lose();
                 loop.execute(() -> group.join(join.round(), List.of()));
-            } else {
+            } else if (!isLossWaiting()) {
                 revoke(toRevokeBeforeJoining(), () -> {
                     List<TopicPartition> owned = List.copyOf(assignment.names());
                     loop.execute(() -> group.join(join.round(), owned));
                 });
             }
-        } else if (event instanceof GroupEvent.Assigned assigned) {
+        } else if (event instanceof GroupEvent.Assigned assigned && !isLossWaiting()) {
             assign(assigned.partitions());
         } else if (event instanceof GroupEvent.Failed failed) {
             lose();
@@ -165,6 +165,7 @@ final class Rebalances {
     }
 
     private void lose() {
+        revoking = false;
         Set<TopicPartition> lost = assignment.names();
         if (!lost.isEmpty()) {
             LOG.info("lost {} partitions", lost.size());
@@ -178,10 +179,9 @@ final class Rebalances {
         Set<TopicPartition> revoked = minus(owned, partitions);
         revoke(revoked, () -> {
             assignment.assign(partitions);
+            // Before the listener, which may take long while others wait for the revoked partitions.
+            loop.execute(() -> group.onAssigned(!revoked.isEmpty()));
             notifyListener(() -> listener.onPartitionsAssigned(minus(partitions, owned)));
-            if (group.isCooperative() && !revoked.isEmpty()) {
-                loop.execute(group::rejoin);
-            }
         });
     }
 
@@ -201,9 +201,11 @@ final class Rebalances {
             return;
         }
         revoking = true;
+        revoked.forEach(partition -> assignment.get(partition).becomeRevoking());
+        int revocation = ++revocations;
         int subscription = endedSubscriptions;
         commits.beforeRevocation(commitFailure -> {
-            if (subscription != endedSubscriptions) {
+            if (!revoking || revocation != revocations) {
                 return;
             }
             revoking = false;

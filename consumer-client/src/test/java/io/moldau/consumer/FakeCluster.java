@@ -131,7 +131,7 @@ final class FakeCluster {
         List<String> names = request.topics() == null
                 ? List.of(TOPIC)
                 : request.topics().stream()
-                        .map(topic -> Objects.requireNonNull(topic.name()))
+                        .map(topic -> Objects.requireNonNullElse(topic.name(), TOPIC))
                         .toList();
         for (String name : names) {
             topics.add(name.equals(TOPIC) ? topic() : unknown(name));

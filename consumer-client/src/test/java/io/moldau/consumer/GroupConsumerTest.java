@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.moldau.config.ConsumerConfig;
 import io.moldau.consumer.ConsumeException.Reason;
 import io.moldau.consumer.group.FakeCoordinator;
+import io.moldau.consumer.group.FakeHeartbeats;
 import io.moldau.consumer.group.OffsetAndMetadata;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -19,6 +20,7 @@ import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.protocol.transport.netty.NettyTransport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -513,6 +515,78 @@ class GroupConsumerTest {
                 assertThat(consumer.poll(SHORT)).isEmpty();
             }
             assertThat(calls).containsExactly("assigned [t-0, t-1]");
+        }
+    }
+
+    private FakeHeartbeats assigningBoth() {
+        FakeHeartbeats heartbeats = new FakeHeartbeats(cluster.brokers.values());
+        heartbeats.intervalMs = 10;
+        heartbeats.assign(FakeCluster.TOPIC_ID, 0, 1);
+        fill(0, 3);
+        fill(1, 4);
+        return heartbeats;
+    }
+
+    @Test
+    void commitsBeforeTheCoordinatorTakesAPartitionAndKeepsTheOther() {
+        FakeHeartbeats heartbeats = assigningBoth();
+        try (Consumer<String, String> consumer = consumer("group.protocol", "consumer")) {
+            consumer.subscribe(List.of("t"), listener);
+            take(consumer, 7);
+            onLoop(() -> heartbeats.assign(FakeCluster.TOPIC_ID, 0));
+            List<Integer> owned = new ArrayList<>();
+            pollUntil(consumer, () -> {
+                owned.clear();
+                onLoop(() -> owned.addAll(heartbeats.owned()));
+                return owned.equals(List.of(0));
+            });
+            assertThat(calls).endsWith("revoked [t-1] with [t-0=3, t-1=4]", "assigned []");
+            assertThat(consumer.assignment()).containsExactly(T0);
+            assertThat(consumer.groupMetadata().generationId()).isEqualTo(6);
+        }
+    }
+
+    @Test
+    void readsWhatStaysWhileTheCommitBeforeARevocationHangsAndStopsAtALoss() {
+        FakeHeartbeats heartbeats = assigningBoth();
+        try (Consumer<String, String> consumer = consumer("group.protocol", "consumer")) {
+            consumer.subscribe(List.of("t"), listener);
+            take(consumer, 7);
+            ErrorCode[] forLong = new ErrorCode[100_000];
+            Arrays.fill(forLong, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+            onLoop(() -> {
+                coordinator.refuse(ApiKey.OFFSET_COMMIT, forLong);
+                heartbeats.assign(FakeCluster.TOPIC_ID, 0);
+            });
+            boolean[] committing = new boolean[1];
+            pollUntil(consumer, () -> {
+                onLoop(() -> committing[0] = cluster.brokers.values().stream()
+                        .anyMatch(
+                                broker -> !broker.received(ApiKey.OFFSET_COMMIT).isEmpty()));
+                return committing[0];
+            });
+            onLoop(() -> {
+                fill(1, 5);
+                fill(0, 2);
+            });
+            take(consumer, 2);
+            assertThat(consumer.position(T1, LONG)).isEqualTo(4);
+            assertThat(calls).endsWith("assigned [t-0, t-1]");
+
+            onLoop(() -> heartbeats.refusals.addAll(
+                    List.of(ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.GROUP_MAX_SIZE_REACHED)));
+            assertThatThrownBy(() -> pollUntil(consumer, () -> false)).hasMessageContaining("the group is full");
+            assertThat(calls).endsWith("assigned [t-0, t-1]", "lost [t-0, t-1]");
+        }
+    }
+
+    @Test
+    void saysWhatToDoIfTheBrokerLacksTheConsumerProtocol() {
+        try (Consumer<String, String> consumer = consumer("group.protocol", "consumer")) {
+            consumer.subscribe(List.of("t"));
+            assertThatThrownBy(() -> consumer.poll(LONG))
+                    .isInstanceOf(ConsumeException.class)
+                    .hasMessageContainingAll("group.protocol=classic", "group.version");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groupId not empty
  * @param instanceId null for a dynamic member
- * @param assignors names of assignors in order of preference, at least one
+ * @param assignors names of the classic assignors in order of preference, at least one
  * @param maxPollIntervalMs also this member's rebalance timeout
  * @param excludeInternalTopics whether pattern subscriptions exclude internal topics
+ * @param remoteAssignor the coordinator's assignor in the consumer protocol; null leaves the choice to the coordinator
  */
 public record ConsumerGroupConfig(
         String groupId,
@@ -23,7 +25,17 @@ public record ConsumerGroupConfig(
         int maxPollIntervalMs,
         boolean autoCommit,
         int autoCommitIntervalMs,
-        boolean excludeInternalTopics) {
+        boolean excludeInternalTopics,
+        Protocol protocol,
+        @Nullable String remoteAssignor) {
+
+    /** How a member gets its partitions. */
+    public enum Protocol {
+        /** All members join, and one of them assigns the partitions. */
+        CLASSIC,
+        /** The coordinator assigns them, in its responses to heartbeats (KIP-848). */
+        CONSUMER
+    }
 
     private static final String PACKAGE = "org.apache.kafka.clients.consumer.";
 
@@ -46,6 +58,36 @@ public record ConsumerGroupConfig(
             PACKAGE + "CooperativeStickyAssignor",
             "cooperative-sticky");
 
+    /**
+     * The constructor of version 0.4.0, for the classic protocol.
+     *
+     * @deprecated use {@link ConsumerConfig#of}
+     */
+    @Deprecated(since = "0.5.0")
+    public ConsumerGroupConfig(
+            String groupId,
+            @Nullable String instanceId,
+            List<String> assignors,
+            int sessionTimeoutMs,
+            int heartbeatIntervalMs,
+            int maxPollIntervalMs,
+            boolean autoCommit,
+            int autoCommitIntervalMs,
+            boolean excludeInternalTopics) {
+        this(
+                groupId,
+                instanceId,
+                assignors,
+                sessionTimeoutMs,
+                heartbeatIntervalMs,
+                maxPollIntervalMs,
+                autoCommit,
+                autoCommitIntervalMs,
+                excludeInternalTopics,
+                Protocol.CLASSIC,
+                null);
+    }
+
     static @Nullable ConsumerGroupConfig of(Settings settings, ConfigValidation validation) {
         String groupId = settings.findString("group.id");
         if (groupId == null) {
@@ -56,7 +98,15 @@ public record ConsumerGroupConfig(
         }
         int sessionTimeoutMs = settings.getInt("session.timeout.ms");
         int heartbeatIntervalMs = settings.getInt("heartbeat.interval.ms");
-        if (heartbeatIntervalMs >= sessionTimeoutMs) {
+        String protocolName = settings.getString("group.protocol");
+        Protocol protocol = Protocol.valueOf(protocolName.toUpperCase(Locale.ROOT));
+        List<String> ofOtherProtocol = protocol == Protocol.CLASSIC
+                ? List.of("group.remote.assignor")
+                : List.of("heartbeat.interval.ms", "partition.assignment.strategy");
+        ofOtherProtocol.stream()
+                .filter(settings::isSet)
+                .forEach(key -> validation.warning(key + " has no effect with group.protocol=" + protocolName));
+        if (protocol == Protocol.CLASSIC && heartbeatIntervalMs >= sessionTimeoutMs) {
             validation.problem("heartbeat.interval.ms=" + heartbeatIntervalMs
                     + ": must be less than session.timeout.ms=" + sessionTimeoutMs);
         }
@@ -69,7 +119,9 @@ public record ConsumerGroupConfig(
                 settings.getInt("max.poll.interval.ms"),
                 settings.getBoolean("enable.auto.commit"),
                 settings.getInt("auto.commit.interval.ms"),
-                settings.getBoolean("exclude.internal.topics"));
+                settings.getBoolean("exclude.internal.topics"),
+                protocol,
+                settings.findString("group.remote.assignor"));
     }
 
     private static List<String> assignors(Settings settings, ConfigValidation validation) {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The group that a consumer commits to, and of which it is a member while it subscribes. On the loop only, except
@@ -28,7 +29,7 @@ public final class ConsumerGroup {
     private final boolean cooperative;
     private final CoordinatorClient coordinator;
     private final SubscribedTopics topics;
-    private final GroupMembership membership;
+    private final Membership membership;
     private final Offsets offsets;
     private final PollDeadline polls;
     private final Consumer<GroupEvent> events;
@@ -39,6 +40,7 @@ public final class ConsumerGroup {
     /**
      * Sends nothing yet.
      *
+     * @param random chooses the member id in the consumer protocol; used on the loop
      * @param events receives, on the loop, what the user's thread has to act on
      */
     public ConsumerGroup(
@@ -46,6 +48,7 @@ public final class ConsumerGroup {
             ConsumerGroupConfig config,
             ClusterClient client,
             Clock clock,
+            RandomGenerator random,
             Backoff backoff,
             Consumer<GroupEvent> events) {
         int requestTimeoutMs = consumer.client().requestTimeoutMs();
@@ -62,14 +65,16 @@ public final class ConsumerGroup {
                 consumer.client().metadataMaxAgeMs(),
                 config.excludeInternalTopics(),
                 this::onTopicsChanged);
-        this.membership = new GroupMembership(
-                config,
-                client,
-                coordinator,
-                backoff,
-                new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs),
-                events,
-                topics::names);
+        this.membership = config.protocol() == ConsumerGroupConfig.Protocol.CONSUMER
+                ? new HeartbeatMembership(consumer, client, coordinator, clock, random, backoff, topics, events)
+                : new GroupMembership(
+                        config,
+                        client,
+                        coordinator,
+                        backoff,
+                        new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs),
+                        events,
+                        topics);
         this.offsets = new Offsets(config, coordinator, membership, client.loop(), backoff, requestTimeoutMs);
         this.polls = new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), membership::onPollExceeded);
         client.onMetadata(this::reportDenied);
@@ -96,7 +101,7 @@ public final class ConsumerGroup {
     }
 
     /**
-     * Whether members keep partitions while the group rebalances: if every configured assignor allows it. Any thread.
+     * Whether a classic member keeps partitions while it joins: if every configured assignor allows it. Any thread.
      */
     public boolean isCooperative() {
         return cooperative;
@@ -111,8 +116,7 @@ public final class ConsumerGroup {
     public void subscribe(TopicSelection selection) {
         denied = List.of();
         polls.start();
-        topics.select(selection);
-        membership.onSubscribed();
+        membership.subscribe(selection);
     }
 
     /**
@@ -122,9 +126,9 @@ public final class ConsumerGroup {
         membership.join(round, owned);
     }
 
-    /** Joins again, after this member has revoked partitions that others wait for. */
-    public void rejoin() {
-        membership.rejoin("it has revoked partitions");
+    /** Answers {@link GroupEvent.Assigned}; {@code revoked} if the user's thread has given up partitions for it. */
+    public void onAssigned(boolean revoked) {
+        membership.onAssigned(revoked);
     }
 
     /**

@@ -15,7 +15,7 @@ public sealed interface GroupEvent {
      */
     record JoinRequired(int round, boolean lost) implements GroupEvent {}
 
-    /** The member reads these partitions from now on. */
+    /** The member reads these partitions from now on; the user's thread answers with {@link ConsumerGroup#onAssigned}. */
     record Assigned(Set<TopicPartition> partitions) implements GroupEvent {}
 
     /** The member is out of the group and does not join again by itself. */

@@ -18,18 +18,17 @@ import io.moldau.protocol.wire.InvalidFrameException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves one member through its {@link MemberState}s: waits until the user's thread has revoked partitions, joins, gets
+ * Moves one member of the classic protocol through its {@link MemberState}s: waits until the user's thread has revoked partitions, joins, gets
  * an assignment, and joins again when the coordinator, the topics or the user require it. On the loop only.
  *
  * <p>A response is dropped if the state has changed since the request; {@code step} counts the changes.
  */
-final class GroupMembership {
+final class GroupMembership implements Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
 
@@ -39,7 +38,7 @@ final class GroupMembership {
     private final Backoff backoff;
     private final MemberMessages messages;
     private final Consumer<GroupEvent> events;
-    private final Supplier<@Nullable Set<String>> topics;
+    private final SubscribedTopics topics;
     private final GroupLeader leader;
     private final Heartbeats heartbeats;
     private final LeaveGroup leaveGroup;
@@ -63,7 +62,6 @@ final class GroupMembership {
 
     private String joinReason = "";
 
-    /** @param topics supplies the subscribed topics, or null while they are unknown */
     GroupMembership(
             ConsumerGroupConfig config,
             ClusterClient client,
@@ -71,7 +69,7 @@ final class GroupMembership {
             Backoff backoff,
             MemberMessages messages,
             Consumer<GroupEvent> events,
-            Supplier<@Nullable Set<String>> topics) {
+            SubscribedTopics topics) {
         this.config = config;
         this.loop = client.loop();
         this.coordinator = coordinator;
@@ -84,15 +82,23 @@ final class GroupMembership {
         this.leaveGroup = new LeaveGroup(config, coordinator, messages);
     }
 
-    MemberState state() {
-        return state;
+    @Override
+    public boolean isSubscribed() {
+        return !(state instanceof MemberState.NotSubscribed);
     }
 
-    ConsumerGroupMetadata metadata() {
+    @Override
+    public int tenure() {
+        return identity.generation();
+    }
+
+    @Override
+    public ConsumerGroupMetadata metadata() {
         return identity.in(config.groupId(), config.instanceId());
     }
 
-    MemberIdentity identity() {
+    @Override
+    public MemberIdentity identity() {
         return identity;
     }
 
@@ -130,17 +136,18 @@ final class GroupMembership {
         leader.stop();
     }
 
-    /** The user subscribes, which may resolve an earlier refusal. */
-    void onSubscribed() {
+    @Override
+    public void subscribe(TopicSelection selection) {
+        topics.select(selection);
         if (state instanceof MemberState.Refused) {
             become(new MemberState.NotSubscribed());
         }
         onTopicsChanged();
     }
 
-    /** The subscribed topics are known, or have changed. */
-    void onTopicsChanged() {
-        Set<String> subscribed = topics.get();
+    @Override
+    public void onTopicsChanged() {
+        Set<String> subscribed = topics.names();
         if (subscribed == null) {
             return;
         }
@@ -151,8 +158,15 @@ final class GroupMembership {
         }
     }
 
+    @Override
+    public void onAssigned(boolean revoked) {
+        if (revoked) {
+            rejoin("it has revoked partitions");
+        }
+    }
+
     /** Joins again as soon as the rebalance under way, if any, is over. */
-    void rejoin(String reason) {
+    private void rejoin(String reason) {
         if (state instanceof MemberState.Stable) {
             LOG.info("group {}: {} joins again: {}", config.groupId(), identity.name(), reason);
             becomePreparing(false, reason);
@@ -161,12 +175,13 @@ final class GroupMembership {
         }
     }
 
-    private boolean isJoining() {
+    @Override
+    public boolean isJoining() {
         return state instanceof MemberState.Joining || state instanceof MemberState.Syncing;
     }
 
-    /** The user's thread is ready for {@code round} and continues to read {@code stillOwned}. */
-    void join(int round, List<TopicPartition> stillOwned) {
+    @Override
+    public void join(int round, List<TopicPartition> stillOwned) {
         if (state instanceof MemberState.Preparing preparing && preparing.round() == round) {
             endGeneration();
             owned = stillOwned;
@@ -175,7 +190,7 @@ final class GroupMembership {
     }
 
     private void join() {
-        Set<String> subscribed = topics.get();
+        Set<String> subscribed = topics.names();
         joinedTopics = subscribed == null ? Set.of() : subscribed;
         rejoinReason = null;
         become(new MemberState.Joining());
@@ -316,12 +331,12 @@ final class GroupMembership {
                 rejoin("the group rebalances");
             }
         } else if (error != ErrorCode.NONE && !error.isRetriable()) {
-            onGenerationLost(error);
+            onExpelled(error);
         }
     }
 
-    /** The coordinator refused a request of this member in its current generation. */
-    void onGenerationLost(ErrorCode error) {
+    @Override
+    public void onExpelled(ErrorCode error) {
         switch (error) {
             case UNKNOWN_MEMBER_ID -> becomeLost(MemberIdentity.NONE, error.message());
             case ILLEGAL_GENERATION -> becomeLost(MemberIdentity.named(identity.memberId()), error.message());
@@ -329,8 +344,8 @@ final class GroupMembership {
         }
     }
 
-    /** The user has not polled for too long: the member leaves, and joins again at the next poll. */
-    void onPollExceeded() {
+    @Override
+    public void onPollExceeded() {
         if (identity.isMember() && !(state instanceof MemberState.Joining)) {
             String reason = "no poll in max.poll.interval.ms=" + config.maxPollIntervalMs();
             leaveGroup.send(identity, reason, isJoining(), () -> {});
@@ -338,8 +353,8 @@ final class GroupMembership {
         }
     }
 
-    /** Leaves the group; {@code done} runs after the coordinator's response, or if there is none. */
-    void leave(String reason, Runnable done) {
+    @Override
+    public void leave(String reason, Runnable done) {
         endGeneration();
         leaveGroup.send(identity, reason, isJoining(), done);
         identity = MemberIdentity.NONE;

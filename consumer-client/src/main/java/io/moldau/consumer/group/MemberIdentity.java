@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the coordinator knows this member.
  *
- * @param generation of the group at the last rebalance, −1 without a membership
+ * @param generation of the group at the last rebalance, or the epoch of the member; −1 without a membership
  * @param memberId empty until the coordinator has assigned one
- * @param protocol name of the assignor that the coordinator chose; null without a membership
+ * @param protocol name of the assignor that the coordinator chose; null unless this is a classic member
  */
 record MemberIdentity(
         int generation, String memberId, @Nullable String protocol) {

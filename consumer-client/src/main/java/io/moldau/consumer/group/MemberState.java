@@ -1,6 +1,6 @@
 package io.moldau.consumer.group;
 
-/** The states of a member, from outside the group through its rebalances. */
+/** The states of a classic member, from outside the group through its rebalances. */
 sealed interface MemberState {
 
     /** Not subscribed. */

@@ -34,18 +34,23 @@ final class OffsetFetch {
     private OffsetFetch() {}
 
     static CoordinatorClient.Request<OffsetFetchResponse> request(
-            String groupId, Collection<TopicPartition> partitions, int timeoutMs, Reply<OffsetFetchResponse> reply) {
+            String groupId,
+            MemberIdentity member,
+            Collection<TopicPartition> partitions,
+            int timeoutMs,
+            Reply<OffsetFetchResponse> reply) {
         Map<String, List<Integer>> byTopic = TopicPartition.byTopic(partitions, TopicPartition::partition);
         return new CoordinatorClient.Request<>(
                 ApiKey.OFFSET_FETCH,
                 MIN_VERSION,
-                version -> request(groupId, byTopic, version),
+                version -> request(groupId, member, byTopic, version),
                 OffsetFetchResponse.class,
                 timeoutMs,
                 reply);
     }
 
-    private static OffsetFetchRequest request(String groupId, Map<String, List<Integer>> byTopic, int version) {
+    private static OffsetFetchRequest request(
+            String groupId, MemberIdentity member, Map<String, List<Integer>> byTopic, int version) {
         if (version < OffsetFetchRequest.GROUPS_SINCE) {
             return OffsetFetchRequest.builder()
                     .requireStable(version >= OffsetFetchRequest.REQUIRE_STABLE_SINCE)
@@ -57,6 +62,8 @@ final class OffsetFetch {
         }
         OffsetFetchRequestGroup group = OffsetFetchRequestGroup.builder()
                 .groupId(groupId)
+                .memberId(member.isMember() ? member.memberId() : null)
+                .memberEpoch(member.generation())
                 .topics(byTopic.entrySet().stream()
                         .map(topic -> new OffsetFetchRequestTopics(topic.getKey(), topic.getValue()))
                         .toList())

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * The offsets that a group has committed. A member commits under its member id and generation; a consumer with
+ * The offsets that a group has committed. A member commits under its member id and its generation or epoch; a consumer with
  * partitions assigned manually commits without them. On the loop only.
  */
 final class Offsets {
@@ -24,7 +24,7 @@ final class Offsets {
 
     private final ConsumerGroupConfig config;
     private final CoordinatorClient coordinator;
-    private final GroupMembership membership;
+    private final Membership membership;
     private final Loop loop;
     private final Backoff backoff;
     private final int requestTimeoutMs;
@@ -32,7 +32,7 @@ final class Offsets {
     Offsets(
             ConsumerGroupConfig config,
             CoordinatorClient coordinator,
-            GroupMembership membership,
+            Membership membership,
             Loop loop,
             Backoff backoff,
             int requestTimeoutMs) {
@@ -54,10 +54,10 @@ final class Offsets {
             BooleanSupplier mayRetry,
             CommitListener listener,
             int attempt) {
-        MemberState state = membership.state();
         MemberIdentity identity = membership.identity();
-        boolean manuallyAssigned = state instanceof MemberState.NotSubscribed;
-        if (state instanceof MemberState.Joining || state instanceof MemberState.Syncing) {
+        boolean manuallyAssigned = !membership.isSubscribed();
+        int tenure = membership.tenure();
+        if (membership.isJoining()) {
             listener.onCommitted(failure(ErrorCode.REBALANCE_IN_PROGRESS));
             return;
         }
@@ -74,7 +74,9 @@ final class Offsets {
                 new Reply<OffsetCommitResponse>() {
                     @Override
                     public void onResponse(OffsetCommitResponse response, int version) {
-                        onFailure(OffsetCommit.error(response));
+                        ErrorCode error = OffsetCommit.error(response);
+                        boolean groupIsGone = error == ErrorCode.GROUP_ID_NOT_FOUND && identity.isMember();
+                        onFailure(groupIsGone ? ErrorCode.UNKNOWN_MEMBER_ID : error);
                     }
 
                     /** Also handles success, as NONE. */
@@ -84,7 +86,7 @@ final class Offsets {
                         if (error == ErrorCode.NONE) {
                             listener.onCommitted(null);
                         } else if (isRetriable(error, attempt) && mayRetry.getAsBoolean()) {
-                            loop.schedule(Math.max(1, backoff.delayMs(attempt)), () -> retry(identity));
+                            loop.schedule(retryDelayMs(error, identity, attempt), this::retry);
                         } else {
                             // First, so that the user's thread knows of lost partitions when it handles the failure.
                             checkMembership(error, identity);
@@ -92,11 +94,8 @@ final class Offsets {
                         }
                     }
 
-                    /**
-                     * Retries only in the same generation: after a rebalance, others may have committed later offsets.
-                     */
-                    private void retry(MemberIdentity committer) {
-                        if (committer.equals(membership.identity())) {
+                    private void retry() {
+                        if (tenure == membership.tenure()) {
                             commit(offsets, mayRetry, listener, attempt + 1);
                         } else {
                             listener.onCommitted(failure(ErrorCode.ILLEGAL_GENERATION));
@@ -106,21 +105,29 @@ final class Offsets {
     }
 
     private static boolean isRetriable(ErrorCode error, int attempt) {
-        return error.isRetriable()
-                && (error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || attempt < MAX_ATTEMPTS_WITHOUT_TOPIC);
+        return error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                ? attempt < MAX_ATTEMPTS_WITHOUT_TOPIC
+                : error.isRetriable() || error == ErrorCode.STALE_MEMBER_EPOCH;
+    }
+
+    /** An epoch is stale if a heartbeat has overtaken the request; its response has usually brought the new one. */
+    private long retryDelayMs(ErrorCode error, MemberIdentity sent, int attempt) {
+        boolean newerEpoch = error == ErrorCode.STALE_MEMBER_EPOCH && !sent.equals(membership.identity());
+        return newerEpoch ? 1 : Math.max(1, backoff.delayMs(attempt));
     }
 
     private GroupFailure failure(ErrorCode error) {
         return GroupFailure.of("cannot commit to group " + config.groupId(), error);
     }
 
-    /** A refused commit may be the first sign that this consumer is no longer a member. */
+    /** A refused request may be the first sign that this consumer is no longer a member. */
     private void checkMembership(ErrorCode error, MemberIdentity identity) {
         boolean expelled = error == ErrorCode.UNKNOWN_MEMBER_ID
                 || error == ErrorCode.ILLEGAL_GENERATION
-                || error == ErrorCode.FENCED_INSTANCE_ID;
+                || error == ErrorCode.FENCED_INSTANCE_ID
+                || error == ErrorCode.FENCED_MEMBER_EPOCH;
         if (expelled && identity.isMember() && identity.equals(membership.identity())) {
-            membership.onGenerationLost(error);
+            membership.onExpelled(error);
         }
     }
 
@@ -131,8 +138,11 @@ final class Offsets {
 
     private void fetch(
             Set<TopicPartition> partitions, BooleanSupplier mayRetry, CommittedListener listener, int attempt) {
+        MemberIdentity identity = config.protocol() == ConsumerGroupConfig.Protocol.CONSUMER
+                ? membership.identity()
+                : MemberIdentity.NONE;
         coordinator.send(OffsetFetch.request(
-                config.groupId(), partitions, requestTimeoutMs, new Reply<OffsetFetchResponse>() {
+                config.groupId(), identity, partitions, requestTimeoutMs, new Reply<OffsetFetchResponse>() {
                     @Override
                     public void onResponse(OffsetFetchResponse response, int version) {
                         OffsetFetch.Result result = OffsetFetch.read(response, version);
@@ -146,9 +156,13 @@ final class Offsets {
                     @Override
                     public void onFailure(ErrorCode error) {
                         coordinator.onError(error);
-                        if (error.isRetriable() && mayRetry.getAsBoolean()) {
+                        checkMembership(error, identity);
+                        // Who is no longer a member may read offsets all the same.
+                        boolean outdated = error == ErrorCode.STALE_MEMBER_EPOCH
+                                || (error == ErrorCode.UNKNOWN_MEMBER_ID && identity.isMember());
+                        if ((error.isRetriable() || outdated) && mayRetry.getAsBoolean()) {
                             loop.schedule(
-                                    Math.max(1, backoff.delayMs(attempt)),
+                                    retryDelayMs(error, identity, attempt),
                                     () -> fetch(partitions, mayRetry, listener, attempt + 1));
                         } else {
                             listener.onOffsets(

@@ -1,8 +1,8 @@
 /**
- * A consumer's membership in a group of the classic protocol, on the consumer's loop: finding the coordinator, joining
- * and staying in the group, assigning partitions as its leader, and committed offsets. {@link
+ * A consumer's membership in a group, on the consumer's loop: finding the coordinator, joining and staying in the group
+ * by the classic or the consumer protocol, assigning partitions as a classic leader, and committed offsets. {@link
  * io.moldau.consumer.group.ConsumerGroup} is the way in. The package waits for the user's thread in one case only:
- * before the member joins again, that thread revokes the partitions that others may get. It is notified by {@link
+ * that thread revokes partitions before others may get them. It is notified by {@link
  * io.moldau.consumer.group.GroupEvent}s.
  *
  * <p>Only {@link io.moldau.consumer.group.OffsetAndMetadata} and {@link io.moldau.consumer.group.GroupFailure} are API.

@@ -13,6 +13,7 @@ import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.ClusterClient;
 import io.moldau.protocol.transport.client.FakeBroker;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.network.SimTransport;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.Timeline;
@@ -73,7 +74,13 @@ final class GroupHarness {
         Backoff backoff =
                 new Backoff(config.client().retryBackoffMs(), config.client().retryBackoffMaxMs(), new Random(2));
         group = new ConsumerGroup(
-                config, Objects.requireNonNull(config.group()), client, scheduler.clock(), backoff, this::onEvent);
+                config,
+                Objects.requireNonNull(config.group()),
+                client,
+                scheduler.clock(),
+                new Random(3),
+                backoff,
+                this::onEvent);
     }
 
     FakeBroker broker(int id) {
@@ -89,12 +96,23 @@ final class GroupHarness {
         List<String> names = request.topics() == null
                 ? List.copyOf(topics.keySet())
                 : request.topics().stream()
-                        .map(topic -> Objects.requireNonNull(topic.name()))
+                        .map(topic -> topic.name() == null ? name(topic.topicId()) : topic.name())
                         .toList();
         return MetadataResponse.builder()
                 .brokers(nodes)
                 .topics(names.stream().map(this::topic).toList())
                 .build();
+    }
+
+    static Uuid id(String topic) {
+        return new Uuid(1, topic.hashCode());
+    }
+
+    private String name(Uuid id) {
+        return topics.keySet().stream()
+                .filter(name -> id(name).equals(id))
+                .findFirst()
+                .orElse("");
     }
 
     private MetadataResponseTopic topic(String name) {
@@ -108,6 +126,7 @@ final class GroupHarness {
         }
         return MetadataResponseTopic.builder()
                 .name(name)
+                .topicId(count == null ? Uuid.ZERO : id(name))
                 .errorCode((count == null ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE).code())
                 .isInternal(name.startsWith("__"))
                 .partitions(partitions)

@@ -92,7 +92,7 @@ class GroupTest {
     void aCooperativeMemberSendsItsOwnedPartitions() {
         GroupHarness harness = new GroupHarness("partition.assignment.strategy", "cooperative-sticky");
         harness.becomeStable();
-        harness.call(harness.group::rejoin);
+        harness.call(() -> harness.group.onAssigned(true));
         harness.pass(100);
         Subscription sent = subscription(lastJoin(harness));
         assertThat(sent.owned().generation()).isEqualTo(11);
@@ -105,7 +105,7 @@ class GroupTest {
         GroupHarness harness = new GroupHarness();
         harness.becomeStable();
         harness.joinsAtOnce = false;
-        harness.call(harness.group::rejoin);
+        harness.call(() -> harness.group.onAssigned(true));
         harness.coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.UNKNOWN_MEMBER_ID);
         harness.pass(1_100);
         assertThat(harness.events).containsExactly("join", "lost");
@@ -387,7 +387,7 @@ class GroupTest {
         GroupHarness harness = new GroupHarness();
         harness.becomeStable();
         harness.transport.setLatencyMs(50);
-        harness.call(harness.group::rejoin);
+        harness.call(() -> harness.group.onAssigned(true));
         harness.commit(7);
         assertThat(harness.commits).containsExactly("REBALANCE_IN_PROGRESS");
         harness.pass(500);
@@ -476,7 +476,7 @@ class GroupTest {
         harness.becomeStable();
         harness.coordinator.refuse(ApiKey.OFFSET_COMMIT, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
         harness.commit(7);
-        harness.call(harness.group::rejoin);
+        harness.call(() -> harness.group.onAssigned(true));
         harness.pass(1_000);
         assertThat(harness.events).containsExactly("join", BOTH);
         assertThat(harness.commits).containsExactly("ILLEGAL_GENERATION");
@@ -489,7 +489,7 @@ class GroupTest {
         GroupHarness harness = new GroupHarness();
         harness.becomeStable();
         harness.transport.setLatencyMs(50);
-        harness.call(harness.group::rejoin);
+        harness.call(() -> harness.group.onAssigned(true));
         harness.call(() -> harness.group.unsubscribe("enough", () -> {}));
         harness.pass(500);
         List<FakeBroker.Received> joins = harness.broker(1).received(ApiKey.JOIN_GROUP);

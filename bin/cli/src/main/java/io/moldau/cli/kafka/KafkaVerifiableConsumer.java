@@ -1,7 +1,6 @@
 package io.moldau.cli.kafka;
 
 import io.moldau.cli.common.Console;
-import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.StopRequest;
 import io.moldau.config.ConsumerConfig;
 import io.moldau.consumer.ConsumeException;
@@ -50,8 +49,14 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
     @Option(names = "--group-instance-id", paramLabel = "<id>", description = "The id of a static member")
     private @Nullable String instanceId;
 
-    @Option(names = "--group-protocol", paramLabel = "<protocol>", description = "classic, the only one")
-    private String protocol = "classic";
+    @Option(names = "--group-protocol", paramLabel = "<protocol>", description = "classic or consumer")
+    private @Nullable String protocol;
+
+    @Option(
+            names = "--group-remote-assignor",
+            paramLabel = "<assignor>",
+            description = "The coordinator's assignor, with --group-protocol consumer")
+    private @Nullable String remoteAssignor;
 
     @Option(names = "--max-messages", paramLabel = "<n>", description = "How many (default: until a signal)")
     private long max = -1;
@@ -101,9 +106,6 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!protocol.equalsIgnoreCase("classic")) {
-            throw new Failure("--group-protocol " + protocol + " is not supported, only classic");
-        }
         Consumer<String, String> consumer =
                 Consumers.open(ConsumerConfig.of(properties()), Deserializers.string(), Deserializers.string());
         try (StopRequest stop = new StopRequest(consumer::wakeup)) {
@@ -128,7 +130,15 @@ public final class KafkaVerifiableConsumer implements Callable<Integer> {
         if (instanceId != null) {
             all.put("group.instance.id", instanceId);
         }
-        all.put("partition.assignment.strategy", assignor);
+        if (protocol != null) {
+            all.put("group.protocol", protocol);
+        }
+        if (remoteAssignor != null) {
+            all.put("group.remote.assignor", remoteAssignor);
+        }
+        if (!"consumer".equalsIgnoreCase(all.get("group.protocol"))) {
+            all.put("partition.assignment.strategy", assignor);
+        }
         all.put("enable.auto.commit", Boolean.toString(autoCommit));
         all.put("auto.offset.reset", resetPolicy);
         all.put("session.timeout.ms", Integer.toString(sessionTimeoutMs));
