@@ -45,6 +45,10 @@ final class GroupMembership implements Membership {
 
     private MemberState state = new MemberState.NotSubscribed();
     private MemberIdentity identity = MemberIdentity.NONE;
+
+    /** The last identity with a generation, while subscribed. Without one, no coordinator would refuse a transaction. */
+    private MemberIdentity lastMember = MemberIdentity.NONE;
+
     private int step;
     private int rounds;
     private int failures;
@@ -94,7 +98,7 @@ final class GroupMembership implements Membership {
 
     @Override
     public ConsumerGroupMetadata metadata() {
-        return identity.in(config.groupId(), config.instanceId());
+        return lastMember.in(config.groupId(), config.instanceId());
     }
 
     @Override
@@ -231,6 +235,7 @@ final class GroupMembership implements Membership {
         }
         boolean leads = response.leader().equals(response.memberId());
         identity = new MemberIdentity(response.generationId(), response.memberId(), response.protocolName());
+        lastMember = identity;
         LOG.info(
                 "group {}: {} joined generation {}{}",
                 config.groupId(),
@@ -358,6 +363,7 @@ final class GroupMembership implements Membership {
         endGeneration();
         leaveGroup.send(identity, reason, isJoining(), done);
         identity = MemberIdentity.NONE;
+        lastMember = MemberIdentity.NONE;
         lastAssignment = null;
         become(new MemberState.NotSubscribed());
     }

@@ -72,6 +72,18 @@ class GroupTest {
     }
 
     @Test
+    void namesItsLastGenerationToATransactionAfterItWasRemoved() {
+        GroupHarness harness = new GroupHarness();
+        harness.becomeStable();
+        harness.joinsAtOnce = false;
+        harness.coordinator.refuse(ApiKey.HEARTBEAT, ErrorCode.UNKNOWN_MEMBER_ID);
+        harness.pass(2_000);
+        assertThat(harness.events).containsExactly("lost");
+        assertThat(harness.group.metadata().memberId()).isEqualTo("m10");
+        assertThat(harness.group.metadata().generationId()).isEqualTo(11);
+    }
+
+    @Test
     void sendsHeartbeatsWhileARebalanceWaitsForTheUser() {
         GroupHarness harness = new GroupHarness();
         harness.becomeStable();
