@@ -1,6 +1,7 @@
 package io.moldau.cli.records;
 
 import io.moldau.config.ConsumerConfig;
+import io.moldau.config.ConsumerGroupConfig;
 import io.moldau.consumer.ConsumeException;
 import io.moldau.consumer.ConsumeException.Reason;
 import io.moldau.consumer.Consumer;
@@ -29,11 +30,22 @@ public final class GroupConsumerReader implements GroupReader {
     /** How long closing waits for the positions of partitions that may have no leader. */
     private static final Duration LAST_POSITIONS_TIMEOUT = Duration.ofSeconds(10);
 
+    /**
+     * In the consumer protocol a member often begins without partitions, and gets them when their owners have heard of it:
+     * after up to two heartbeats of 5 s.
+     */
+    private static final Duration FIRST_PARTITIONS_TIMEOUT = Duration.ofSeconds(12);
+
     private final Consumer<byte[], byte[]> consumer;
     private final Duration timeout;
 
     /** Whether this member has received an assignment, even an empty one. */
     private boolean assigned;
+
+    /** How long after the last assignment a member without partitions may still get some. */
+    private final Duration patience;
+
+    private long assignedAtNs;
 
     /** The log end offsets of the partitions when they were assigned; null until they have been looked up. */
     private @Nullable Map<TopicPartition, Long> ends;
@@ -44,7 +56,8 @@ public final class GroupConsumerReader implements GroupReader {
     /** The starts that are not committed yet. */
     private final Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
 
-    private GroupConsumerReader(Consumer<byte[], byte[]> consumer, Duration timeout) {
+    private GroupConsumerReader(Consumer<byte[], byte[]> consumer, Duration timeout, Duration patience) {
+        this.patience = patience;
         this.consumer = consumer;
         this.timeout = timeout;
     }
@@ -52,7 +65,12 @@ public final class GroupConsumerReader implements GroupReader {
     /** Opens a consumer with these properties. */
     public static GroupReader open(Map<String, String> properties) {
         ConsumerConfig config = ConsumerConfig.of(properties);
-        return new GroupConsumerReader(ConsumerReader.consumer(config), Duration.ofMillis(config.apiTimeoutMs()));
+        boolean incremental =
+                config.group() != null && config.group().protocol() == ConsumerGroupConfig.Protocol.CONSUMER;
+        return new GroupConsumerReader(
+                ConsumerReader.consumer(config),
+                Duration.ofMillis(config.apiTimeoutMs()),
+                incremental ? FIRST_PARTITIONS_TIMEOUT : Duration.ZERO);
     }
 
     @Override
@@ -69,6 +87,7 @@ public final class GroupConsumerReader implements GroupReader {
         @Override
         public void onPartitionsAssigned(Set<TopicPartition> partitions) {
             assigned = true;
+            assignedAtNs = System.nanoTime();
             ends = null;
             unstarted.addAll(partitions);
         }
@@ -126,7 +145,7 @@ public final class GroupConsumerReader implements GroupReader {
 
     @Override
     public boolean isAtEnd() {
-        if (!assigned) {
+        if (!assigned || (consumer.assignment().isEmpty() && System.nanoTime() - assignedAtNs < patience.toNanos())) {
             return false;
         }
         return uninterrupted(() -> {
