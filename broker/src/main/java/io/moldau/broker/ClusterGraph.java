@@ -9,9 +9,11 @@ import io.moldau.broker.api.cluster.DescribeClusterHandler;
 import io.moldau.broker.api.cluster.DescribeConfigsHandler;
 import io.moldau.broker.api.cluster.DescribeQuorumHandler;
 import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
+import io.moldau.broker.api.cluster.ListConfigResourcesHandler;
 import io.moldau.broker.api.cluster.Loggers;
 import io.moldau.broker.api.cluster.MetadataHandler;
 import io.moldau.broker.api.cluster.MigrateMetadataHandler;
+import io.moldau.broker.api.cluster.NamedResources;
 import io.moldau.broker.api.cluster.QuorumCalls;
 import io.moldau.broker.api.cluster.UpdateFeaturesHandler;
 import io.moldau.broker.api.control.EnvelopeHandler;
@@ -51,6 +53,10 @@ record ClusterGraph(
         BrokerPorts ports = broker.ports();
         Configs configs = broker.configs();
         MetadataCache metadata = broker.metadata();
+        NamedResources named = new NamedResources(
+                configs.ofGroups(),
+                configs.subscriptions(),
+                () -> features.inForce().offersKafka4());
         ConfigChanges changes = new ConfigChanges(
                 new ConfigWriter(ports.store()),
                 broker.loop(),
@@ -58,7 +64,8 @@ record ClusterGraph(
                 configs.broker(),
                 broker.id(),
                 metadata,
-                new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()));
+                new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()),
+                named);
         Loggers loggers = new Loggers(broker.id(), ports.logLevels());
         QuorumCalls calls = quorum.map(QuorumGraph::calls).orElseGet(() -> new QuorumCalls(broker.loop(), null, null));
         return List.of(
@@ -66,8 +73,9 @@ record ClusterGraph(
                 broker.awaitingMetadata(new DescribeClusterHandler(metadata, broker.clusterId())),
                 new DescribeBrokerHandler(broker.id(), ports.clock(), ports.alarms(), FormerBrokers.of(metadata)),
                 new UpdateFeaturesHandler(changes, features),
-                broker.awaitingMetadata(
-                        new DescribeConfigsHandler(configs.broker(), broker.id(), configs.topics(), metadata, loggers)),
+                broker.awaitingMetadata(new DescribeConfigsHandler(
+                        configs.broker(), broker.id(), configs.topics(), metadata, loggers, named)),
+                broker.awaitingMetadata(new ListConfigResourcesHandler(broker::image, named)),
                 broker.awaitingMetadata(new AlterConfigsHandler(changes)),
                 broker.awaitingMetadata(new IncrementalAlterConfigsHandler(changes, loggers)),
                 new DescribeClientQuotasHandler(ports.store(), broker.loop()),

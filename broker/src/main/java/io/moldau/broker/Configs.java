@@ -2,6 +2,8 @@ package io.moldau.broker;
 
 import io.moldau.broker.log.store.LogStore;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
+import io.moldau.broker.metadata.GroupConfigs;
+import io.moldau.broker.metadata.NamedSettings;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.SocketServer;
@@ -13,7 +15,10 @@ import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.ConfigEntity;
+import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.store.ConfigWriter;
+import io.moldau.controller.store.MetadataStore;
+import io.moldau.controller.store.NamedSettingsNode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,12 +28,32 @@ import java.util.concurrent.CompletableFuture;
  * The part of a broker's graph that applies dynamic settings: the stored settings, and the
  * configurations derived from them.
  */
-record Configs(StoredConfigs stored, CurrentBrokerConfig broker, TopicConfigs topics) {
+record Configs(
+        StoredConfigs stored,
+        CurrentBrokerConfig broker,
+        TopicConfigs topics,
+        NamedSettings ofGroups,
+        GroupConfigs groups,
+        NamedSettings subscriptions) {
 
     /** @param stored holds the stored settings of this broker and of all brokers, and receives their changes */
-    static Configs of(int brokerId, BrokerConfig properties, StoredConfigs stored) {
+    static Configs of(int brokerId, BrokerConfig properties, StoredConfigs stored, MetadataStore store) {
         CurrentBrokerConfig broker = new CurrentBrokerConfig(brokerId, properties, stored);
-        return new Configs(stored, broker, new TopicConfigs(broker, stored));
+        NamedSettings ofGroups = new NamedSettings(store, NamedSettingsNode.GROUPS);
+        return new Configs(
+                stored,
+                broker,
+                new TopicConfigs(broker, stored),
+                ofGroups,
+                new GroupConfigs(broker.get().settings(), ofGroups),
+                new NamedSettings(store, NamedSettingsNode.SUBSCRIPTIONS));
+    }
+
+    /** Follows the settings of groups and subscriptions. The broker registers only when it has read them. */
+    Configs followNamed(BrokerLifecycle membership) {
+        membership.watch(ofGroups, () -> {});
+        membership.watch(subscriptions, () -> {});
+        return this;
     }
 
     /**

@@ -154,7 +154,9 @@ final class Startup {
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
                 .thenCompose(known -> Neighbours.completed(config, ports))
-                .thenCompose(file -> Configs.of(brokerId, file, stored).reencodePasswords(brokerId, ports))
+                .thenCompose(file -> Configs.of(brokerId, file, stored, ports.store())
+                        .followNamed(membership)
+                        .reencodePasswords(brokerId, ports))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenCompose(security -> {
                             BrokerContext context = BrokerContext.of(

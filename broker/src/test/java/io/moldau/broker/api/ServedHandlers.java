@@ -106,7 +106,7 @@ public final class ServedHandlers {
                                 ? handlers
                                 : Stream.concat(handlers.stream(), RefusedApi.all().stream())
                                         .toList(),
-                        () -> FinalizedFeatures.UNKNOWN,
+                        () -> FinalizedFeatures.UNKNOWN.offeringKafka4(true),
                         HEAP_BYTES,
                         acls),
                 HEAP_BYTES);

@@ -50,6 +50,7 @@ public record BrokerConfig(
             validation.problem("process.roles: Moldau has no such roles; remove the key and set zookeeper.connect or"
                     + " quorum.voters, or leave all out for an embedded ZooKeeper");
         }
+        ConsumerProtocolConfig.warnings(settings).forEach(validation::warning);
         BrokerConfig config = of(settings, validation);
         config.contradiction().ifPresent(validation::problem);
         validation.throwIfRefused();

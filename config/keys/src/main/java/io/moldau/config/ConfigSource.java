@@ -8,7 +8,11 @@ public enum ConfigSource {
     STATIC_BROKER_CONFIG(4),
     DEFAULT_CONFIG(5),
     /** Logger levels, which are in no table of keys. */
-    DYNAMIC_BROKER_LOGGER_CONFIG(6);
+    DYNAMIC_BROKER_LOGGER_CONFIG(6),
+    /** A subscription to the metrics of clients, which has only the defaults below it. */
+    DYNAMIC_CLIENT_METRICS_CONFIG(7),
+    /** A group, whose settings are as strong as a topic's. */
+    DYNAMIC_GROUP_CONFIG(8);
 
     private final byte code;
 
@@ -44,6 +48,8 @@ public enum ConfigSource {
             case STATIC_BROKER_CONFIG -> "file";
             case DEFAULT_CONFIG -> "default";
             case DYNAMIC_BROKER_LOGGER_CONFIG -> "logger";
+            case DYNAMIC_CLIENT_METRICS_CONFIG -> "subscription";
+            case DYNAMIC_GROUP_CONFIG -> "group";
         };
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.config;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What a coordinator applies to a group of the consumer protocol (KIP-848). Immutable.
@@ -30,15 +31,39 @@ public record ConsumerProtocolConfig(
                 .filter(ASSIGNORS::contains)
                 .distinct()
                 .toList();
+        int sessionMs = broker.getInt("group.consumer.session.timeout.ms");
         String policy = broker.getString("group.consumer.migration.policy").toLowerCase(Locale.ROOT);
         return new ConsumerProtocolConfig(
                 assignors.isEmpty() ? ASSIGNORS : assignors,
                 broker.getInt("group.consumer.max.size"),
                 policy.equals("bidirectional") || policy.equals("upgrade"),
                 policy.equals("bidirectional") || policy.equals("downgrade"),
-                broker.getInt("group.consumer.session.timeout.ms"),
-                broker.getInt("group.consumer.heartbeat.interval.ms"),
+                sessionMs,
+                inTime(broker.getInt("group.consumer.heartbeat.interval.ms"), sessionMs),
                 broker.getInt("group.consumer.assignment.interval.ms"));
+    }
+
+    /** These settings with other times, in milliseconds. */
+    ConsumerProtocolConfig withTimes(int sessionMs, int heartbeatMs, int assignmentMs) {
+        return new ConsumerProtocolConfig(
+                assignors, maxSize, upgrades, downgrades, sessionMs, inTime(heartbeatMs, sessionMs), assignmentMs);
+    }
+
+    /** With heartbeats as rare as the session timeout, every member would expire. */
+    private static int inTime(int heartbeatMs, int sessionMs) {
+        return heartbeatMs < sessionMs ? heartbeatMs : Math.max(1, sessionMs / 3);
+    }
+
+    /** What is wrong with a broker's keys of this protocol. None of it prevents a start. */
+    static List<String> warnings(Settings broker) {
+        Stream<String> lacking = broker.getList("group.consumer.assignors").stream()
+                .filter(name -> !ASSIGNORS.contains(assignorName(name)))
+                .map(name -> "group.consumer.assignors: " + name + " is left out; Moldau has only uniform and range");
+        return Stream.concat(
+                        lacking,
+                        GroupOverrides.problemsOfBroker(broker).stream()
+                                .map(problem -> problem + "; Kafka 4 would not start"))
+                .toList();
     }
 
     private static String assignorName(String nameOrClass) {

@@ -46,6 +46,14 @@ public final class KeyTable {
         static final KeyTable TABLE = new KeyTable(false, "topic.keys");
     }
 
+    private static final class Group {
+        static final KeyTable TABLE = new KeyTable(false, "group.keys");
+    }
+
+    private static final class Subscription {
+        static final KeyTable TABLE = new KeyTable(false, "subscription.keys");
+    }
+
     private static final class Producer {
         static final KeyTable TABLE = new KeyTable(false, "producer.keys", "client.keys");
     }
@@ -66,6 +74,16 @@ public final class KeyTable {
     /** The keys one topic may override. */
     public static KeyTable topic() {
         return Topic.TABLE;
+    }
+
+    /** The keys one group may override. */
+    public static KeyTable group() {
+        return Group.TABLE;
+    }
+
+    /** The keys of a subscription to the metrics of clients. */
+    public static KeyTable subscription() {
+        return Subscription.TABLE;
     }
 
     /** The keys of a producer. */

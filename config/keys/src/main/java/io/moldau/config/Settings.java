@@ -67,8 +67,18 @@ public final class Settings {
 
     /** A topic's overrides, based on its broker's settings. The caller has validated them. */
     static Settings ofTopic(Map<String, String> overrides, Settings broker) {
-        Layer layer = new Layer(ConfigSource.DYNAMIC_TOPIC_CONFIG, Map.copyOf(overrides));
-        return new Settings(KeyTable.topic(), List.of(layer), broker);
+        return over(broker, KeyTable.topic(), ConfigSource.DYNAMIC_TOPIC_CONFIG, overrides);
+    }
+
+    /** The stored settings of a group or a subscription, without the invalid ones, based on a broker's. */
+    static Settings ofStored(KeyTable table, ConfigSource source, Map<String, String> stored, Settings broker) {
+        Map<String, String> valid = new HashMap<>(stored);
+        valid.keySet().removeIf(name -> !table.has(name) || table.get(name).findIn(stored) == null);
+        return over(broker, table, source, valid);
+    }
+
+    private static Settings over(Settings broker, KeyTable table, ConfigSource source, Map<String, String> overrides) {
+        return new Settings(table, List.of(new Layer(source, Map.copyOf(overrides))), broker);
     }
 
     /**
@@ -250,10 +260,9 @@ public final class Settings {
                 .toList();
         String brokerKey = brokerKey(key);
         List<Candidate> shown = Stream.concat(
-                        candidates.stream().takeWhile(f -> f.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG),
+                        candidates.stream().takeWhile(f -> isOverride(f)),
                         candidates.stream()
-                                .dropWhile(f -> f.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG
-                                        || !f.name().equals(brokerKey)))
+                                .dropWhile(f -> isOverride(f) || !f.name().equals(brokerKey)))
                 .toList();
         ConfigSource source =
                 shown.isEmpty() ? ConfigSource.DEFAULT_CONFIG : shown.get(0).source();
@@ -262,6 +271,11 @@ public final class Settings {
                 .toList();
         Object value = key.sensitive() || (base == null && shown.isEmpty()) ? null : parsed(key);
         return new ConfigEntry(key, value == null ? null : text(value), source, synonyms);
+    }
+
+    /** Whether a topic, a group or a subscription sets this value itself. */
+    private boolean isOverride(Candidate candidate) {
+        return base != null && candidate.source() == layers.get(0).source();
     }
 
     /** The name of the broker's key; null if a topic key has no counterpart. */

@@ -41,8 +41,10 @@ class KeyTableTest {
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),
                         entry("moldau.transaction.version", "unknown to Kafka"),
                         entry("moldau.group.version", "unknown to Kafka"),
-                        // Kafka 3.9 ignores both with ZooKeeper.
+                        // Kafka 3.9 ignores these with ZooKeeper.
                         entry("group.consumer.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.consumer.max.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.consumer.min.assignment.interval.ms", "unknown to Kafka"),
                         entry("group.consumer.migration.policy", "disabled -> bidirectional"),
                         entry("moldau.internal.topics.grow", "unknown to Kafka"),
                         entry("cordoned.log.dirs", "unknown to Kafka"),
@@ -68,7 +70,7 @@ class KeyTableTest {
                 .filteredOn(key -> key.scope() != UpdateScope.RUNTIME_ONLY
                         && !key.name().startsWith("moldau.")
                         && !key.name().equals(QuorumConfig.VOTERS))
-                .hasSize(329 + 4);
+                .hasSize(329 + 7);
     }
 
     @Test

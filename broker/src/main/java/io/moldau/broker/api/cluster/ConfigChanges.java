@@ -2,6 +2,7 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.NamedSettings;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.network.authentication.SecurityChanges;
 import io.moldau.broker.security.acl.Access;
@@ -42,6 +43,7 @@ public final class ConfigChanges {
     private final int brokerId;
     private final MetadataCache metadata;
     private final SecurityChanges security;
+    private final NamedResources others;
 
     /** Changes settings through {@code writer} on {@code storeLoop}, for the broker with this id and configuration. */
     public ConfigChanges(
@@ -52,6 +54,20 @@ public final class ConfigChanges {
             int brokerId,
             MetadataCache metadata,
             SecurityChanges security) {
+        this(writer, storeLoop, configs, broker, brokerId, metadata, security, NamedResources.NONE);
+    }
+
+    /** Changes the settings of groups and subscriptions as well. */
+    public ConfigChanges(
+            ConfigWriter writer,
+            Loop storeLoop,
+            StoredConfigs configs,
+            CurrentBrokerConfig broker,
+            int brokerId,
+            MetadataCache metadata,
+            SecurityChanges security,
+            NamedResources others) {
+        this.others = others;
         this.writer = writer;
         this.storeLoop = storeLoop;
         this.configs = configs;
@@ -99,8 +115,11 @@ public final class ConfigChanges {
                 (each, done) -> {
                     ConfigResource resource = resourceOf.apply(each);
                     Consumer<Optional<ApiException>> answer = refusal -> done.accept(result.apply(each, refusal));
-                    Optional<ApiException> denial =
-                            resource.denial(access, Permission.ALTER_TOPIC_CONFIGS, Permission.ALTER_CLUSTER_CONFIGS);
+                    Optional<ApiException> denial = resource.denial(
+                            access,
+                            Permission.ALTER_TOPIC_CONFIGS,
+                            Permission.ALTER_GROUP_CONFIGS,
+                            Permission.ALTER_CLUSTER_CONFIGS);
                     if (denial.isPresent()) {
                         answer.accept(denial);
                     } else if (duplicates.contains(resource)) {
@@ -121,23 +140,31 @@ public final class ConfigChanges {
      * @param done receives the error, or nothing on success; at once or on the store's loop
      */
     void change(ConfigResource resource, Edit edit, boolean validateOnly, Consumer<Optional<ApiException>> done) {
+        Optional<NamedSettings> ofItsKind = others.ofType(resource.type());
+        if (ofItsKind.isPresent()) {
+            changeNamed(ofItsKind.get(), resource, edit, validateOnly, done);
+            return;
+        }
+        ConfigEntity entity;
         ConfigValidator validator;
         Map<String, String> before;
         Map<String, String> after;
         Set<String> named;
         try {
             validator = validator(resource);
-            before = configs.of(validator.entity());
+            entity =
+                    validator instanceof BrokerConfigValidator own ? own.entity() : ConfigEntity.topic(resource.name());
+            before = configs.of(entity);
             after = apply(edit, validator, before);
             // What a request sets is what it makes of no settings.
-            named = validator.entity().equals(ConfigEntity.broker(brokerId))
+            named = entity.equals(ConfigEntity.broker(brokerId))
                     ? edit.apply(validator, Map.of()).keySet()
                     : Set.of();
         } catch (ApiException e) {
             done.accept(Optional.of(e));
             return;
         }
-        boolean isOfSecurity = validator.entity().equals(ConfigEntity.broker(brokerId))
+        boolean isOfSecurity = entity.equals(ConfigEntity.broker(brokerId))
                 && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after));
         Consumer<Optional<ApiException>> written =
                 isOfSecurity ? thenApplied(SecurityChanges.changesListeners(before, after, named), done) : done;
@@ -151,7 +178,7 @@ public final class ConfigChanges {
                 next.putAll(encrypted);
                 return next;
             };
-            storeLoop.run(() -> write(validator.entity(), change, written));
+            storeLoop.run(() -> write(entity, change, written));
         };
         if (isOfSecurity && validator instanceof BrokerConfigValidator own) {
             security.prepare(
@@ -170,6 +197,28 @@ public final class ConfigChanges {
         } else {
             store.accept(Map.of());
         }
+    }
+
+    private void changeNamed(
+            NamedSettings stored,
+            ConfigResource resource,
+            Edit edit,
+            boolean validateOnly,
+            Consumer<Optional<ApiException>> done) {
+        ConfigValidator validator;
+        try {
+            validator = NamedResources.validator(resource, broker.get().settings());
+            others.requireKnownToAll();
+            apply(edit, validator, stored.of(resource.name()));
+        } catch (ApiException e) {
+            done.accept(Optional.of(e));
+            return;
+        }
+        if (validateOnly) {
+            done.accept(Optional.empty());
+            return;
+        }
+        storeLoop.run(() -> stored.change(resource.name(), before -> apply(edit, validator, before), done));
     }
 
     /**

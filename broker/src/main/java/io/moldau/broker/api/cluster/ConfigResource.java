@@ -20,16 +20,18 @@ record ConfigResource(byte type, String name) implements Comparable<ConfigResour
     static final byte TOPIC = 2;
     static final byte BROKER = 4;
     static final byte BROKER_LOGGER = 8;
+    static final byte CLIENT_METRICS = 16;
+    static final byte GROUP = 32;
 
     @Override
     public int compareTo(ConfigResource other) {
         return ORDER.compare(this, other);
     }
 
-    /** The error for a client that lacks its permission; every resource but a topic belongs to the cluster. */
-    Optional<ApiException> denial(Access access, Permission onTopic, Permission onCluster) {
-        Permission needed = type == TOPIC ? onTopic : onCluster;
-        return access.allows(needed, type == TOPIC ? name : ResourcePattern.CLUSTER_NAME)
+    /** The error for a client that lacks its permission; every resource but a topic or a group belongs to the cluster. */
+    Optional<ApiException> denial(Access access, Permission onTopic, Permission onGroup, Permission onCluster) {
+        Permission needed = type == TOPIC ? onTopic : type == GROUP ? onGroup : onCluster;
+        return access.allows(needed, needed == onCluster ? ResourcePattern.CLUSTER_NAME : name)
                 ? Optional.empty()
                 : Optional.of(new ApiException(needed.type().denial()));
     }

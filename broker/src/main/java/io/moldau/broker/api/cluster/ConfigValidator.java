@@ -3,7 +3,6 @@ package io.moldau.broker.api.cluster;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Settings;
-import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +10,6 @@ import java.util.Optional;
 
 /** The resource whose settings change, and the rules for its settings. */
 interface ConfigValidator {
-
-    /** The entity under which the settings are stored. */
-    ConfigEntity entity();
 
     /** The known keys. */
     KeyTable keys();

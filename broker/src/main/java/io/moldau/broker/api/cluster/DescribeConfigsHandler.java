@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.metadata.NamedSettings;
 import io.moldau.broker.metadata.TopicConfigs;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -28,7 +29,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lists every setting of a topic or of this broker, with its value in force, its source and its documentation; and the
+ * Lists every setting of a topic, a group, a subscription or this broker, with its value in force, its source and its documentation; and the
  * levels of this broker's loggers.
  */
 public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequest> {
@@ -38,9 +39,22 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     private final TopicConfigs topics;
     private final MetadataCache metadata;
     private final Loggers loggers;
+    private final NamedResources named;
 
     public DescribeConfigsHandler(
             CurrentBrokerConfig broker, int brokerId, TopicConfigs topics, MetadataCache metadata, Loggers loggers) {
+        this(broker, brokerId, topics, metadata, loggers, NamedResources.NONE);
+    }
+
+    /** Describes groups and subscriptions as well. */
+    public DescribeConfigsHandler(
+            CurrentBrokerConfig broker,
+            int brokerId,
+            TopicConfigs topics,
+            MetadataCache metadata,
+            Loggers loggers,
+            NamedResources named) {
+        this.named = named;
         this.broker = broker;
         this.brokerId = brokerId;
         this.topics = topics;
@@ -90,7 +104,11 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
                 DescribeConfigsResult.builder().resourceType(requested.type()).resourceName(requested.name());
         try {
             requested
-                    .denial(access, Permission.DESCRIBE_TOPIC_CONFIGS, Permission.DESCRIBE_CLUSTER_CONFIGS)
+                    .denial(
+                            access,
+                            Permission.DESCRIBE_TOPIC_CONFIGS,
+                            Permission.DESCRIBE_GROUP_CONFIGS,
+                            Permission.DESCRIBE_CLUSTER_CONFIGS)
                     .ifPresent(denial -> {
                         throw denial;
                     });
@@ -100,10 +118,10 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
                                 .toList())
                         .build();
             }
-            boolean isTopic = requested.type() == ConfigResource.TOPIC;
+            boolean isBroker = requested.type() == ConfigResource.BROKER;
             List<DescribeConfigsResourceResult> configs = entries(requested).stream()
                     .filter(entry -> keys.isEmpty() || keys.contains(entry.key().name()))
-                    .map(entry -> describe(message, version, entry, isTopic))
+                    .map(entry -> describe(message, version, entry, isBroker))
                     .toList();
             return result.configs(configs).build();
         } catch (ApiException e) {
@@ -125,16 +143,21 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
                         ? settings.entriesOf(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
                         : settings.entries();
             }
-            default -> throw resource.unsupported();
+            default -> {
+                NamedSettings stored = named.ofType(resource.type()).orElseThrow(resource::unsupported);
+                return NamedResources.validator(resource, broker.get().settings())
+                        .inForce(stored.of(resource.name()))
+                        .entries();
+            }
         }
     }
 
     private static DescribeConfigsResourceResult describe(
-            DescribeConfigsRequest message, int version, ConfigEntry entry, boolean isTopic) {
+            DescribeConfigsRequest message, int version, ConfigEntry entry, boolean isBroker) {
         DescribeConfigsResourceResult.Builder result = DescribeConfigsResourceResult.builder()
                 .name(entry.key().name())
                 .value(entry.value())
-                .readOnly(!isTopic && entry.key().scope() == UpdateScope.READ_ONLY)
+                .readOnly(isBroker && entry.key().scope() == UpdateScope.READ_ONLY)
                 // Later versions have the source instead of this field.
                 .isDefault(version == 0 && entry.isDefault())
                 .configSource(entry.source().code())

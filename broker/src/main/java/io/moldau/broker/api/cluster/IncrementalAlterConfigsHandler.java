@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Changes single settings of topics and brokers, or levels of this broker's loggers, and leaves the others alone. */
+/** Changes single settings of any config resource, or levels of this broker's loggers, and leaves the others alone. */
 public final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequest> {
 
     private final ConfigChanges changes;

@@ -5,7 +5,6 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
-import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.List;
@@ -14,11 +13,6 @@ import java.util.Optional;
 
 /** The settings of a topic. */
 record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage cluster) implements ConfigValidator {
-
-    @Override
-    public ConfigEntity entity() {
-        return ConfigEntity.topic(topic);
-    }
 
     @Override
     public KeyTable keys() {

@@ -133,8 +133,14 @@ public final class Access {
         return allowed;
     }
 
-    /** The client's operations on a resource, as the bit field of describe responses (KIP-430). Not audited. */
+    /** {@link #allOperations} without those that Kafka 3.9 lacks: the two on the settings of a group. */
     public int operations(ResourceType type, String name) {
+        int onSettings = (1 << AclOperation.DESCRIBE_CONFIGS.code()) | (1 << AclOperation.ALTER_CONFIGS.code());
+        return allOperations(type, name) & ~(type == ResourceType.GROUP ? onSettings : 0);
+    }
+
+    /** The client's operations on a resource, as the bit field of describe responses (KIP-430). Not audited. */
+    public int allOperations(ResourceType type, String name) {
         int bits = 0;
         for (AclOperation operation : type.operations()) {
             if (acls == null

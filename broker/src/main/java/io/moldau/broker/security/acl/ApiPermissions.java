@@ -2,6 +2,7 @@ package io.moldau.broker.security.acl;
 
 import static io.moldau.broker.security.acl.Permission.ALTER_CLUSTER;
 import static io.moldau.broker.security.acl.Permission.ALTER_CLUSTER_CONFIGS;
+import static io.moldau.broker.security.acl.Permission.ALTER_GROUP_CONFIGS;
 import static io.moldau.broker.security.acl.Permission.ALTER_TOPIC;
 import static io.moldau.broker.security.acl.Permission.ALTER_TOPIC_CONFIGS;
 import static io.moldau.broker.security.acl.Permission.CLUSTER_ACTION;
@@ -13,6 +14,7 @@ import static io.moldau.broker.security.acl.Permission.DELETE_TOPIC;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_CLUSTER;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_CLUSTER_CONFIGS;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_GROUP;
+import static io.moldau.broker.security.acl.Permission.DESCRIBE_GROUP_CONFIGS;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_TOKEN;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_TOKENS;
 import static io.moldau.broker.security.acl.Permission.DESCRIBE_TOPIC;
@@ -97,8 +99,11 @@ public final class ApiPermissions {
             case CREATE_TOPICS -> inHandler(CREATE_IN_CLUSTER, CREATE_TOPIC, DESCRIBE_TOPIC_CONFIGS);
             case DELETE_TOPICS -> inHandler(DESCRIBE_TOPIC, DELETE_TOPIC);
             case CREATE_PARTITIONS -> inHandler(ALTER_TOPIC);
-            case DESCRIBE_CONFIGS -> inHandler(DESCRIBE_TOPIC_CONFIGS, DESCRIBE_CLUSTER_CONFIGS);
-            case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> inHandler(ALTER_TOPIC_CONFIGS, ALTER_CLUSTER_CONFIGS);
+            case DESCRIBE_CONFIGS ->
+                inHandler(DESCRIBE_TOPIC_CONFIGS, DESCRIBE_GROUP_CONFIGS, DESCRIBE_CLUSTER_CONFIGS);
+            case LIST_CONFIG_RESOURCES -> requires(DESCRIBE_CLUSTER_CONFIGS);
+            case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
+                inHandler(ALTER_TOPIC_CONFIGS, ALTER_GROUP_CONFIGS, ALTER_CLUSTER_CONFIGS);
 
             // Groups
             case FIND_COORDINATOR -> inHandler(DESCRIBE_GROUP, DESCRIBE_TRANSACTIONAL_ID, CLUSTER_ACTION);

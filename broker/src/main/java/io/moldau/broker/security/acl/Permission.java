@@ -23,6 +23,8 @@ public enum Permission {
     READ_GROUP(AclOperation.READ, ResourceType.GROUP),
     DELETE_GROUP(AclOperation.DELETE, ResourceType.GROUP),
     DESCRIBE_GROUP(AclOperation.DESCRIBE, ResourceType.GROUP),
+    DESCRIBE_GROUP_CONFIGS(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP),
+    ALTER_GROUP_CONFIGS(AclOperation.ALTER_CONFIGS, ResourceType.GROUP),
     WRITE_TRANSACTIONAL_ID(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID),
     DESCRIBE_TRANSACTIONAL_ID(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID),
     DESCRIBE_TOKEN(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN),

@@ -100,19 +100,7 @@ public final class OneBroker implements BrokerChannel {
                         loop,
                         new RpcOptions("1", 1_000, 1_000, 1, ConnectionOptions.defaults())),
                 metadata);
-        changes = new ConfigChanges(
-                new ConfigWriter(store),
-                loop,
-                stored,
-                currentConfig,
-                1,
-                metadata,
-                new SecurityChanges(
-                        new Listeners(config, FakeSasl.NO_CREDENTIALS, SystemSecurity.INSTANCE, scheduler.clock()),
-                        new FakeOpenListeners(),
-                        new Random(3),
-                        scheduler.background(),
-                        loop));
+        changes = changesOf(NamedResources.NONE);
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, new Random(2));
         membership.start(id -> {});
         scheduler.runReady();
@@ -126,6 +114,23 @@ public final class OneBroker implements BrokerChannel {
                 registered -> metadata.onRegistered(
                         registered.map(BrokerRegistration::epoch).value()));
         scheduler.runReady();
+    }
+
+    ConfigChanges changesOf(NamedResources named) {
+        return new ConfigChanges(
+                new ConfigWriter(store),
+                loop,
+                stored,
+                currentConfig,
+                1,
+                metadata,
+                new SecurityChanges(
+                        new Listeners(config, FakeSasl.NO_CREDENTIALS, SystemSecurity.INSTANCE, scheduler.clock()),
+                        new FakeOpenListeners(),
+                        new Random(3),
+                        scheduler.background(),
+                        loop),
+                named);
     }
 
     public OneBroker() {

@@ -39,7 +39,13 @@ public enum ResourceType implements AclConstant {
                         AclOperation.DESCRIBE,
                         AclOperation.DESCRIBE_CONFIGS,
                         AclOperation.ALTER_CONFIGS);
-            case GROUP -> List.of(AclOperation.READ, AclOperation.DELETE, AclOperation.DESCRIBE);
+            case GROUP ->
+                List.of(
+                        AclOperation.READ,
+                        AclOperation.DELETE,
+                        AclOperation.DESCRIBE,
+                        AclOperation.DESCRIBE_CONFIGS,
+                        AclOperation.ALTER_CONFIGS);
             case CLUSTER ->
                 List.of(
                         AclOperation.CREATE,
