@@ -30,6 +30,7 @@ import io.moldau.cli.job.JobList;
 import io.moldau.cli.job.JobShow;
 import io.moldau.cli.kafka.KafkaAcls;
 import io.moldau.cli.kafka.KafkaBrokerApiVersions;
+import io.moldau.cli.kafka.KafkaClientMetrics;
 import io.moldau.cli.kafka.KafkaCluster;
 import io.moldau.cli.kafka.KafkaConfigs;
 import io.moldau.cli.kafka.KafkaConsoleConsumer;
@@ -326,6 +327,7 @@ final class Commands {
                 .add("kafka-metadata-quorum", "", c -> new KafkaMetadataQuorum(c, admins, InstantSource.system()))
                 .add("kafka-reassign-partitions", "", c -> new KafkaReassignPartitions(c, admins))
                 .add("kafka-topics", "", c -> new KafkaTopics(c, admins))
+                .add("kafka-client-metrics", "", c -> new KafkaClientMetrics(c, admins))
                 .add("kafka-cluster", "", c -> new KafkaCluster(c, admins))
                 .add("kafka-configs", "", c -> new KafkaConfigs(c, admins))
                 .add("kafka-consumer-groups", "", c -> new KafkaConsumerGroups(c, admins))

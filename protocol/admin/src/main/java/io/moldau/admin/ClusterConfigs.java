@@ -13,6 +13,8 @@ import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse;
+import io.moldau.protocol.message.ListConfigResourcesRequest;
+import io.moldau.protocol.message.ListConfigResourcesResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -70,10 +72,10 @@ final class ClusterConfigs implements ConfigAdmin {
                 .build();
         return send(resources.get(0), request, DescribeConfigsResponse.class, answer -> {
             Map<String, ConfigResource> byName = new HashMap<>();
-            resources.forEach(resource -> byName.put(resource.type().code() + resource.name(), resource));
+            resources.forEach(resource -> byName.put(resource.type().code() + " " + resource.name(), resource));
             Map<ConfigResource, List<ConfigValue>> found = new LinkedHashMap<>();
             for (DescribeConfigsResult result : answer.results()) {
-                ConfigResource resource = byName.get(result.resourceType() + result.resourceName());
+                ConfigResource resource = byName.get(result.resourceType() + " " + result.resourceName());
                 if (resource != null && result.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                     ResponseErrors.check(result.errorCode(), result.errorMessage());
                     found.put(
@@ -83,6 +85,19 @@ final class ClusterConfigs implements ConfigAdmin {
             }
             return found;
         });
+    }
+
+    @Override
+    public CompletableFuture<List<ConfigResource>> list(ConfigResource.Type type) {
+        return router.sendToAny(new ListConfigResourcesRequest(List.of(type.code())), ListConfigResourcesResponse.class)
+                .thenApply(answer -> {
+                    ResponseErrors.check(answer.errorCode());
+                    return answer.configResources().stream()
+                            .map(ListConfigResourcesResponse.ConfigResource::resourceName)
+                            .sorted()
+                            .map(name -> new ConfigResource(type, name))
+                            .toList();
+                });
     }
 
     private static ConfigValue value(DescribeConfigsResourceResult config) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and changes the configuration of topics and brokers. Futures fail as described in {@link Admin}. */
+/** Reads and changes the configuration of topics, brokers, groups and subscriptions. Futures fail as described in {@link Admin}. */
 public interface ConfigAdmin {
 
     /**
@@ -29,6 +29,15 @@ public interface ConfigAdmin {
             }
             return values;
         });
+    }
+
+    /**
+     * The resources of one type, sorted by name; of groups and subscriptions, those that have settings. Fails with
+     * UNSUPPORTED_VERSION while a broker is Kafka 3.9 or a Moldau before 0.5.0.
+     */
+    default CompletableFuture<List<ConfigResource>> list(ConfigResource.Type type) {
+        return CompletableFuture.failedFuture(
+                new ApiException(ErrorCode.UNSUPPORTED_VERSION, "this admin cannot list resources"));
     }
 
     /** The {@code min.insync.replicas} in force for each of these topics. */

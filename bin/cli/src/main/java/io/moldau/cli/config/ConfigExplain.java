@@ -61,7 +61,7 @@ public final class ConfigExplain extends AdminCommand {
         ConfigKey key = KeyFinder.find(table, name);
         ConfigValue value =
                 subject.map(chosen -> inForce(admin, chosen, key.name())).orElse(null);
-        String change = table == KeyTable.topic() ? howToChangeTopic(key) : howToChangeBroker(key);
+        String change = table == KeyTable.broker() ? howToChangeBroker(key) : howToChange(key, KeyFinder.owner(table));
         if (format.format() == Format.JSON) {
             printJson(key, change, value, console.out());
         } else {
@@ -81,7 +81,7 @@ public final class ConfigExplain extends AdminCommand {
     }
 
     private static void printText(ConfigKey key, KeyTable table, String change, PrintStream out) {
-        out.println(key.name() + ", a key of " + (table == KeyTable.topic() ? "topics" : "brokers"));
+        out.println(key.name() + ", a key of " + KeyFinder.owner(table) + "s");
         out.println("  " + (key.doc().isEmpty() ? "Known from Kafka, without effect in Moldau." : key.doc()));
         line(
                 "Type",
@@ -99,7 +99,9 @@ public final class ConfigExplain extends AdminCommand {
         String names = String.join(
                 ", else ",
                 key.fallbacks().stream().map(ConfigKey.Fallback::name).toList());
-        return (table == KeyTable.topic() ? "; a topic that does not set it has the broker's " : "; if not set: ")
+        return (table == KeyTable.broker()
+                        ? "; if not set: "
+                        : "; a " + KeyFinder.owner(table) + " that does not set it has the broker's ")
                 + names;
     }
 
@@ -144,6 +146,10 @@ public final class ConfigExplain extends AdminCommand {
         List<ConfigSource> layers = new ArrayList<>();
         if (subject.type() == ConfigResource.Type.TOPIC) {
             layers.add(ConfigSource.DYNAMIC_TOPIC_CONFIG);
+        } else if (subject.type() == ConfigResource.Type.GROUP) {
+            layers.add(ConfigSource.DYNAMIC_GROUP_CONFIG);
+        } else if (subject.type() == ConfigResource.Type.CLIENT_METRICS) {
+            return List.of(ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG, ConfigSource.DEFAULT_CONFIG);
         }
         if (!subject.equals(ConfigResource.BROKER_DEFAULTS)) {
             layers.add(ConfigSource.DYNAMIC_BROKER_CONFIG);
@@ -190,9 +196,9 @@ public final class ConfigExplain extends AdminCommand {
         Json.print(document, out);
     }
 
-    private static String howToChangeTopic(ConfigKey key) {
+    private static String howToChange(ConfigKey key, String owner) {
         return key.isEffective()
-                ? "at once: moldau config set " + key.name() + "=<value> --topic <topic>"
+                ? "at once: moldau config set " + key.name() + "=<value> --" + owner + " <" + owner + ">"
                 : "stored with the topic, and without effect in Moldau so far";
     }
 

@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 /** {@code moldau config get}. */
 @Command(
         description = {
-            "Lists the settings of a topic, a broker, or all brokers, with the source of each:",
-            "topic, broker or broker-defaults for a dynamic setting, file for the broker's",
-            "properties, or default."
+            "Lists the settings of a topic, a group, a subscription, a broker, or all brokers,",
+            "with the source of each: topic, group, subscription, broker or broker-defaults",
+            "for a dynamic setting, file for the broker's properties, or default."
         })
 public final class ConfigGet extends AdminCommand {
 

@@ -56,6 +56,14 @@ public final class ConfigReference implements Callable<Integer> {
                 "Topics",
                 "Set for one topic: `moldau config set KEY=VALUE --topic TOPIC`.",
                 KeyTable.topic().keys());
+        print(
+                "Groups",
+                "Set for one group of the consumer protocol: `moldau config set KEY=VALUE --group GROUP`.",
+                KeyTable.group().keys());
+        print(
+                "Subscriptions",
+                "To the metrics of clients: `moldau config set KEY=VALUE --subscription NAME`.",
+                KeyTable.subscription().keys());
         List<String> shared = KeyTable.producer().keys().stream()
                 .filter(key -> isSame(key, KeyTable.consumer()) && isSame(key, KeyTable.admin()))
                 .map(ConfigKey::name)

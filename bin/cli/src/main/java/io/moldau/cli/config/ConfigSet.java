@@ -27,8 +27,9 @@ import picocli.CommandLine.Parameters;
 /** {@code moldau config set}. */
 @Command(
         description = {
-            "Changes the dynamic settings of a topic, a broker, or all brokers: all of them or,",
-            "if one is invalid, none. moldau config explain <key> says what a change needs."
+            "Changes the dynamic settings of a topic, a group, a subscription, a broker, or",
+            "all brokers: all of them or, if one is invalid, none. moldau config explain <key>",
+            "says what a change needs."
         })
 public final class ConfigSet extends AdminCommand {
 

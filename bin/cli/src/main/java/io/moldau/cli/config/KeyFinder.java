@@ -3,8 +3,10 @@ package io.moldau.cli.config;
 import io.moldau.admin.ConfigResource;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.ConfigKey;
+import io.moldau.config.GroupOverrides;
 import io.moldau.config.KeyTable;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the key that a user typed, and suggests the right one when there is none of that name. */
@@ -15,11 +17,27 @@ final class KeyFinder {
     private KeyFinder() {}
 
     static KeyTable table(ConfigResource resource) {
-        return resource.type() == ConfigResource.Type.TOPIC ? KeyTable.topic() : KeyTable.broker();
+        return switch (resource.type()) {
+            case TOPIC -> KeyTable.topic();
+            case GROUP -> KeyTable.group();
+            case CLIENT_METRICS -> KeyTable.subscription();
+            case BROKER, BROKER_LOGGER -> KeyTable.broker();
+        };
+    }
+
+    /** What has the keys of a table, as its option names it. */
+    static String owner(KeyTable table) {
+        return Map.of(KeyTable.topic(), "topic", KeyTable.group(), "group", KeyTable.subscription(), "subscription")
+                .getOrDefault(table, "broker");
     }
 
     /** The table that has the key, or a similar key; the topic table if both have it. */
     static KeyTable tableOf(String name) {
+        for (KeyTable table : List.of(KeyTable.group(), KeyTable.subscription())) {
+            if (table.find(name) != null) {
+                return table;
+            }
+        }
         boolean isOfTopics = KeyTable.topic().find(name) != null
                 || (KeyTable.broker().find(name) == null
                         && KeyTable.topic().nearest(name).isPresent());
@@ -33,8 +51,10 @@ final class KeyFinder {
      */
     static ConfigKey find(KeyTable table, String name) {
         ConfigKey key = table.find(name);
-        if (key == null) {
-            throw new Failure((table == KeyTable.topic() ? "topics" : "brokers") + " have no key " + name
+        if (key == null && table == KeyTable.group()) {
+            throw new Failure(GroupOverrides.whyUnknown(name));
+        } else if (key == null) {
+            throw new Failure(owner(table) + "s have no key " + name
                     + suggestion(table, name).orElse("; moldau config get --all shows all keys"));
         }
         return key;
@@ -42,7 +62,7 @@ final class KeyFinder {
 
     /** Refuses a name that is probably misspelt. A broker accepts others, which may belong to a plug-in. */
     static void check(KeyTable table, String name) {
-        if (table == KeyTable.topic() || suggestion(table, name).isPresent()) {
+        if (table != KeyTable.broker() || suggestion(table, name).isPresent()) {
             find(table, name);
         }
     }
@@ -56,7 +76,7 @@ final class KeyFinder {
 
     /** The topic-level synonym of a broker key, or the reverse: retention.ms and log.retention.ms. */
     private static Optional<String> counterpart(KeyTable table, String name) {
-        if (table == KeyTable.topic()) {
+        if (table != KeyTable.broker()) {
             return table.keys().stream()
                     .filter(key -> key.fallbacks().stream()
                             .anyMatch(broker -> broker.name().equals(name)))

@@ -20,6 +20,18 @@ final class ResourceOption {
                 description = "The configuration of this topic")
         private @Nullable String topic;
 
+        @Option(
+                names = "--group",
+                paramLabel = "<group>",
+                description = "The configuration of this group of the consumer protocol")
+        private @Nullable String group;
+
+        @Option(
+                names = "--subscription",
+                paramLabel = "<name>",
+                description = "The configuration of this subscription to the metrics of clients")
+        private @Nullable String subscription;
+
         @Option(names = "--broker", paramLabel = "<id>", description = "The configuration of this broker")
         private @Nullable Integer broker;
 
@@ -35,6 +47,10 @@ final class ResourceOption {
             return Optional.empty();
         } else if (choice.topic != null) {
             return Optional.of(ConfigResource.topic(choice.topic));
+        } else if (choice.group != null) {
+            return Optional.of(ConfigResource.group(choice.group));
+        } else if (choice.subscription != null) {
+            return Optional.of(ConfigResource.subscription(choice.subscription));
         }
         return Optional.of(
                 choice.defaults || choice.broker == null
@@ -48,7 +64,8 @@ final class ResourceOption {
      * @throws Failure if none of the options is given
      */
     ConfigResource get() {
-        return find().orElseThrow(() ->
-                new Failure("name a topic or a broker: --topic <topic>, --broker <id> or --broker-defaults"));
+        return find().orElseThrow(
+                        () -> new Failure(
+                                "name a topic or a broker: --topic <topic>, --broker <id> or --broker-defaults; or --group <group>, or --subscription <name>"));
     }
 }

@@ -20,7 +20,8 @@ final class ConfigEntityOptions {
     @Option(
             names = "--entity-type",
             paramLabel = "<type>",
-            description = "topics, brokers, broker-loggers, users, clients or ips; users and clients may be combined")
+            description =
+                    "topics, brokers, broker-loggers, groups, client-metrics, users, clients or ips; users and clients may be combined")
     private List<String> entityTypes = new ArrayList<>();
 
     @Option(names = "--entity-name", paramLabel = "<name>", description = "The name for a type; of a broker, its id")
@@ -44,6 +45,15 @@ final class ConfigEntityOptions {
             paramLabel = "<broker>",
             description = "Short for --entity-type broker-loggers --entity-name")
     private @Nullable String brokerLogger;
+
+    @Option(names = "--group", paramLabel = "<group>", description = "Short for --entity-type groups --entity-name")
+    private @Nullable String group;
+
+    @Option(
+            names = "--client-metrics",
+            paramLabel = "<name>",
+            description = "Short for --entity-type client-metrics --entity-name")
+    private @Nullable String subscription;
 
     @Option(names = "--client", paramLabel = "<client>", description = "Short for --entity-type clients --entity-name")
     private @Nullable String client;
@@ -92,13 +102,16 @@ final class ConfigEntityOptions {
         selected.add("brokers", broker);
         selected.add("broker-loggers", brokerLogger);
         selected.add("ips", ip);
+        selected.add("groups", group);
+        selected.add("client-metrics", subscription);
         selected.add("clients", clientDefaults ? "" : null);
         selected.add("users", userDefaults ? "" : null);
         selected.add("brokers", brokerDefaults ? "" : null);
         selected.add("ips", ipDefaults ? "" : null);
         List<String> types = selected.types();
         if (types.size() != 1 && !types.stream().sorted().toList().equals(List.of("clients", "users"))) {
-            throw new Failure("choose either a topic or a broker, a user, a client, a client of a user, or an ip");
+            throw new Failure(
+                    "choose either a topic or a broker, a group, a subscription, a user, a client, a client of a user, or an ip");
         } else if (selected.names().size() > types.size()
                 || (!entityTypes.isEmpty() && entityTypes.size() < types.size())) {
             throw new Failure("use either --entity-type with at most one name each, or the short options");

@@ -5,6 +5,7 @@ import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
+import io.moldau.admin.GroupListing;
 import io.moldau.admin.TopicDescription;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -107,13 +109,22 @@ public final class KafkaConfigs extends KafkaCommand {
             case "topics" -> ConfigResource.Type.TOPIC;
             case "broker-loggers" -> ConfigResource.Type.BROKER_LOGGER;
             case "brokers" -> ConfigResource.Type.BROKER;
+            case "groups" -> ConfigResource.Type.GROUP;
+            case "client-metrics" -> ConfigResource.Type.CLIENT_METRICS;
             default ->
-                throw new Failure("--entity-type " + type
-                        + " is not supported, only topics, brokers, broker-loggers, users, clients and ips");
+                throw new Failure(
+                        "--entity-type " + type
+                                + " is not supported, only topics, brokers, broker-loggers, groups, client-metrics, users, clients and ips");
         };
     }
 
     private static ConfigResource named(ConfigResource.Type type, String name) {
+        if (type == ConfigResource.Type.GROUP || type == ConfigResource.Type.CLIENT_METRICS) {
+            if (name.isEmpty()) {
+                throw new Failure("groups and client-metrics have no defaults of their own: use --entity-name");
+            }
+            return new ConfigResource(type, name);
+        }
         if (name.isEmpty()) {
             if (type == ConfigResource.Type.TOPIC) {
                 throw new Failure("topics have no defaults of their own: use --broker-defaults");
@@ -137,6 +148,19 @@ public final class KafkaConfigs extends KafkaCommand {
             return Futures.await(admin.topics()).stream()
                     .map(TopicDescription::name)
                     .map(ConfigResource::topic)
+                    .toList();
+        }
+        if (type == ConfigResource.Type.CLIENT_METRICS) {
+            return Futures.await(admin.configs().list(type));
+        }
+        if (type == ConfigResource.Type.GROUP) {
+            return Stream.concat(
+                            Futures.await(admin.configs().list(type)).stream().map(ConfigResource::name),
+                            Futures.await(admin.groups().list()).all().stream().map(GroupListing::group))
+                    .filter(id -> !id.isEmpty())
+                    .distinct()
+                    .sorted()
+                    .map(ConfigResource::group)
                     .toList();
         }
         List<ConfigResource> brokers = new ArrayList<>();
@@ -211,10 +235,12 @@ public final class KafkaConfigs extends KafkaCommand {
                     case TOPIC -> ConfigSource.DYNAMIC_TOPIC_CONFIG;
                     case BROKER -> ConfigSource.DYNAMIC_BROKER_CONFIG;
                     case BROKER_LOGGER -> ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;
+                    case CLIENT_METRICS -> ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG;
+                    case GROUP -> ConfigSource.DYNAMIC_GROUP_CONFIG;
                 };
     }
 
     private static String title(ConfigResource resource) {
-        return isDefaults(resource) ? "brokers in the cluster" : resource.toString();
+        return isDefaults(resource) ? "brokers in the cluster" : Untrusted.visible(resource.toString());
     }
 }
