@@ -232,17 +232,11 @@ final class RecordEmitter {
                 .map(field -> JavaTypes.declared(field) + " " + field.name())
                 .collect(Collectors.joining(", "));
         String arguments = struct.fields().stream()
-                .map(field -> older.contains(field) ? field.name() : typedDefault(field))
+                .map(field -> older.contains(field) ? field.name() : JavaTypes.defaultValue(field))
                 .collect(Collectors.joining(", "));
         out.blank().line("/** The fields of the versions from $ on have their defaults. */", newerFrom);
         out.line("public $($) {", struct.name(), parameters);
         out.line("this($);", arguments).line("}");
-    }
-
-    /** Unlike an assignment, an argument does not narrow an int. */
-    private static String typedDefault(Field field) {
-        String type = JavaTypes.declared(field);
-        return (type.equals("short") || type.equals("byte") ? "(" + type + ") " : "") + JavaTypes.defaultValue(field);
     }
 
     /** Constants for code that depends on whether the peer's version has a field. */
