@@ -13,7 +13,7 @@
   <description>Tests only: messages and records beside kafka-clients, and with bad input</description>
 
   <properties>
-    <kafka.newer.version>4.3.1</kafka.newer.version>
+    <kafka.newer.version>4.4.0</kafka.newer.version>
     <!-- These tests read and write millions of messages, which needs the optimising compiler. -->
     <test.jvm>-XX:+UseSerialGC</test.jvm>
   </properties>

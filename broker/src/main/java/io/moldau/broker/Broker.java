@@ -48,6 +48,7 @@ public final class Broker {
     private final LogGraph logs;
     private final ControlPlane control;
     private final RelationGraph relations;
+    private final FeatureLevels features;
     private final SocketServer server;
     private final LiveListeners listeners;
     private final Monitoring monitoring;
@@ -82,7 +83,7 @@ public final class Broker {
                         context.loop(),
                         ports.alarms()));
         this.relations = new RelationGraph(context);
-        FeatureLevels features = FeatureLevels.follow(
+        this.features = FeatureLevels.follow(
                 ports.store(), context.metadata(), context.configs().broker());
         TransactionGraph transactions = new TransactionGraph(context, partitions, control, features);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation());
@@ -115,7 +116,11 @@ public final class Broker {
         MetricTable metrics = new MetricTable(ports.clock(), snapshots::await);
         this.monitoring = new Monitoring(snapshots, metrics, ports.alarms());
         RequestHandler dispatcher = new RequestDispatcher(
-                offers(parts, Part::handlers), features::inForce, ports.heapBytes(), security.acls());
+                offers(parts, Part::handlers),
+                features::inForce,
+                ports.heapBytes(),
+                security.acls(),
+                new RequestDispatcher.Node(context.clusterId(), context.id()));
         NetworkGraph network = NetworkGraph.of(context, dispatcher, quorum, partitions, metrics);
         this.server = network.server();
         parts.add(network);
@@ -194,7 +199,10 @@ public final class Broker {
     CompletableFuture<Broker> open(boolean wasMember) {
         context.configs().applyTo(partitions(), logs.store(), replication.quotas(), server);
         context.configs().applyTo(control.controller());
-        return logs.open(wasMember).thenCompose(lostWrites -> listen().thenCompose(bound -> join(lostWrites)));
+        // A connection keeps the versions that it was offered, so the offer is settled before the first one.
+        return logs.open(wasMember)
+                .thenCompose(lostWrites ->
+                        features.firstReading().thenCompose(read -> listen()).thenCompose(bound -> join(lostWrites)));
     }
 
     private CompletableFuture<List<Endpoint>> listen() {

@@ -8,6 +8,7 @@ import io.moldau.broker.api.cluster.DescribeBrokerHandler;
 import io.moldau.broker.api.cluster.DescribeClusterHandler;
 import io.moldau.broker.api.cluster.DescribeConfigsHandler;
 import io.moldau.broker.api.cluster.DescribeQuorumHandler;
+import io.moldau.broker.api.cluster.DescribeTopicPartitionsHandler;
 import io.moldau.broker.api.cluster.IncrementalAlterConfigsHandler;
 import io.moldau.broker.api.cluster.ListConfigResourcesHandler;
 import io.moldau.broker.api.cluster.Loggers;
@@ -71,6 +72,8 @@ record ClusterGraph(
         return List.of(
                 broker.awaitingMetadata(new MetadataHandler(metadata, broker.clusterId(), control.creation())),
                 broker.awaitingMetadata(new DescribeClusterHandler(metadata, broker.clusterId())),
+                broker.awaitingMetadata(new DescribeTopicPartitionsHandler(
+                        metadata, broker.config().settings().getInt("max.request.partition.size.limit"))),
                 new DescribeBrokerHandler(broker.id(), ports.clock(), ports.alarms(), FormerBrokers.of(metadata)),
                 new UpdateFeaturesHandler(changes, features),
                 broker.awaitingMetadata(new DescribeConfigsHandler(

@@ -69,7 +69,7 @@ final class TransactionGraph implements Part {
                 new AddOffsetsToTxnHandler(calls, new GroupCoordinatorLookup(broker::image), control.creation()),
                 new EndTxnHandler(calls, features::inForce),
                 new DescribeTransactionsHandler(calls),
-                new ListTransactionsHandler(coordinators, ports.clock()));
+                new ListTransactionsHandler(coordinators, ports.clock(), ports.jobThreads()));
     }
 
     /** A producer that leaves transaction version 2 has partitions that only a verification adds to its transaction. */

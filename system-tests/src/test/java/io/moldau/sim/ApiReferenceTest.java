@@ -44,8 +44,9 @@ class ApiReferenceTest {
 
             ## Kafka's APIs
 
-            The column of Kafka has the stable versions of Apache Kafka 3.9.2. Moldau's versions above those are Kafka 4's, for
-            [transaction version 2](../operate/features.md#transaction-version-2).
+            The column of Kafka has the stable versions of Apache Kafka 3.9.2. Moldau's versions above those are Kafka 4.4's. Those of
+            [transaction version 2](../operate/features.md#transaction-version-2) are always offered, the others
+            [only while no older broker lives](../compatibility.md#apis-of-kafka-4).
 
             """;
     private static final String OWN = """

@@ -142,6 +142,15 @@ class AuthorizationTest {
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.METADATA, 12, "topics=null", "name=t,");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.METADATA, 12, "name=null " + cluster.topicId(), "name=t,");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.METADATA, 12, "", cluster.topicId());
+        shows(cluster, "DESCRIBE_TOPIC", ApiKey.DESCRIBE_TOPIC_PARTITIONS, 0, "topics=none", "name=t,");
+        shows(cluster, "DESCRIBE_TOPIC", ApiKey.DESCRIBE_TOPIC_PARTITIONS, 0, "", cluster.topicId());
+        shows(
+                cluster,
+                "DESCRIBE_TRANSACTIONAL_ID",
+                ApiKey.LIST_TRANSACTIONS,
+                2,
+                "transactionalIdPattern=.",
+                "transactionalId=x");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 8, "topics=null", "name=t,");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 7, "", "committedOffset=42");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.DESCRIBE_TRANSACTIONS, 0, "", "topic=t,");
@@ -168,6 +177,20 @@ class AuthorizationTest {
             cluster.allowAllBut(permissions(either.replace(one.name(), "")));
             assertThat(cluster.ask(api, version, settings)).contains(text);
         }
+    }
+
+    @Test
+    void aClientThatExpectsAnotherBrokerIsSentBack() {
+        AuthorizingCluster cluster = new AuthorizingCluster(1);
+        String id = cluster.ask(ApiKey.DESCRIBE_CLUSTER, 2, "").replaceAll(".*(clusterId=[^,]+).*", "$1");
+        assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, id + " nodeId=1")).isEmpty();
+        assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, "clusterId=null")).isEmpty();
+        assertThat(Stream.of(id + " nodeId=2", "clusterId=other nodeId=1"))
+                .allSatisfy(other -> assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, other))
+                        .containsExactly(ErrorCode.REBOOTSTRAP_REQUIRED));
+        assertThat(Stream.of(id, "clusterId=null nodeId=1"))
+                .allSatisfy(half -> assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, half))
+                        .containsExactly(ErrorCode.INVALID_REQUEST));
     }
 
     @Test

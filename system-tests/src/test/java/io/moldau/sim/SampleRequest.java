@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SampleRequest {
 
-    private final Map<String, String> values =
-            new HashMap<>(Map.of("acks", "1", "resourceType", "2", "timeoutMs", "1000", "partitionMaxBytes", "1000"));
+    private final Map<String, String> values = new HashMap<>(Map.of(
+            "cursor", "null", "acks", "1", "resourceType", "2", "timeoutMs", "1000", "partitionMaxBytes", "1000"));
 
     /** The fields that the version lacks. */
     private final Set<String> missing = new HashSet<>();

@@ -36,7 +36,7 @@ public interface ApiHandler<Q extends ApiMessage> {
      * The versions above it are served all the same, because a connection keeps what it has negotiated.
      */
     default int highestBesideOlderBrokers() {
-        return highestVersion();
+        return Math.min(highestVersion(), api().highestOlderVersion());
     }
 
     /** Whether only Moldau's own clients see the API in ApiVersions. */

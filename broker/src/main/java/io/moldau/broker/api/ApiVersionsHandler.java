@@ -3,9 +3,11 @@ package io.moldau.broker.api;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.network.Request;
 import io.moldau.config.Feature;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ApiVersionsRequest;
 import io.moldau.protocol.message.ApiVersionsResponse;
 import io.moldau.protocol.message.ApiVersionsResponse.ApiVersion;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the versions of each API that clients may use: those that have a handler, and none that the broker would
@@ -34,15 +37,25 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     /** Clients that ask in an earlier version fail on a feature whose lowest level is 0. */
     private static final int KNOWS_LEVEL_0 = 4;
 
+    private static final int NO_NODE = -1;
+
     private final Supplier<FinalizedFeatures> features;
+    private final RequestDispatcher.@Nullable Node self;
     private final Offer whole;
     private final Offer besideOlderBrokers;
 
     /** @param refusal the answer to an unknown version of ApiVersions */
     private record Offer(List<ApiVersion> toAll, List<ApiVersion> toMoldau, ApiVersionsResponse refusal) {}
 
-    /** @param features the cluster's finalized features; any thread */
-    ApiVersionsHandler(Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features) {
+    /**
+     * @param features the cluster's finalized features; any thread
+     * @param self null to accept a client whichever broker it expects
+     */
+    ApiVersionsHandler(
+            Collection<? extends ApiHandler<?>> handlers,
+            Supplier<FinalizedFeatures> features,
+            RequestDispatcher.@Nullable Node self) {
+        this.self = self;
         this.features = features;
         this.whole = offer(handlers, ApiHandler::highestVersion);
         this.besideOlderBrokers = offer(handlers, ApiHandler::highestBesideOlderBrokers);
@@ -62,8 +75,8 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
 
     private static List<ApiVersion> versions(Stream<ApiHandler<?>> handlers, ToIntFunction<ApiHandler<?>> highest) {
         return handlers.filter(handler -> highest.applyAsInt(handler) != NOT_OFFERED)
-                .map(handler ->
-                        new ApiVersion(handler.api().id(), advertisedFrom(handler), (short) highest.applyAsInt(handler)))
+                .map(handler -> new ApiVersion(
+                        handler.api().id(), advertisedFrom(handler), (short) highest.applyAsInt(handler)))
                 .sorted(Comparator.comparingInt(ApiVersion::apiKey))
                 .toList();
     }
@@ -89,6 +102,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     @Override
     public void handle(Request request, ApiVersionsRequest message) {
         request.identifyClient(message.clientSoftwareName(), message.clientSoftwareVersion());
+        checkDestination(message);
         FinalizedFeatures now = features.get();
         Offer offer = offerWith(now);
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
@@ -106,6 +120,23 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
                     .toList());
         }
         request.respond(response.build());
+    }
+
+    /** An address that a client remembers may belong to another broker by now, even of another cluster (KIP-1242). */
+    private void checkDestination(ApiVersionsRequest message) {
+        String clusterId = message.clusterId();
+        if ((clusterId == null) != (message.nodeId() == NO_NODE)) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "a cluster id and a node id come only together");
+        } else if (clusterId != null
+                && self != null
+                && !self.equals(new RequestDispatcher.Node(clusterId, message.nodeId()))) {
+            throw new ApiException(ErrorCode.REBOOTSTRAP_REQUIRED);
+        }
+    }
+
+    @Override
+    public ApiMessage failure(ApiVersionsRequest message, ApiException error) {
+        return ApiVersionsResponse.builder().errorCode(error.error().code()).build();
     }
 
     /** Answers a request in a version that is not offered, whose body cannot be read. */

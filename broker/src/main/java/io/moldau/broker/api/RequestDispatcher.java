@@ -50,10 +50,22 @@ public final class RequestDispatcher implements RequestHandler {
     private final ApiVersionsHandler apiVersions;
     private final @Nullable AclFeed acls;
 
+    /** A broker, as a client names the one that it expects at an address. */
+    public record Node(String clusterId, int id) {}
+
     /** A dispatcher without an authorizer. */
     public RequestDispatcher(
             Collection<? extends ApiHandler<?>> handlers, Supplier<FinalizedFeatures> features, long heapBytes) {
         this(handlers, features, heapBytes, null);
+    }
+
+    /** A dispatcher that accepts a client whichever broker it expects. */
+    public RequestDispatcher(
+            Collection<? extends ApiHandler<?>> handlers,
+            Supplier<FinalizedFeatures> features,
+            long heapBytes,
+            @Nullable AclFeed acls) {
+        this(handlers, features, heapBytes, acls, null);
     }
 
     /**
@@ -63,12 +75,14 @@ public final class RequestDispatcher implements RequestHandler {
      * @param features the cluster's finalized features, which the response to ApiVersions carries; any thread
      * @param heapBytes the memory that the broker may use, which bounds the partitions that a request may name
      * @param acls null without an authorizer
+     * @param self this broker; a client that expects another is sent back to its bootstrap servers
      */
     public RequestDispatcher(
             Collection<? extends ApiHandler<?>> handlers,
             Supplier<FinalizedFeatures> features,
             long heapBytes,
-            @Nullable AclFeed acls) {
+            @Nullable AclFeed acls,
+            @Nullable Node self) {
         this.acls = acls;
         this.maxElements = heapBytes / HEAP_PARTS / ELEMENT_BYTES;
         for (ApiHandler<?> handler : handlers) {
@@ -77,7 +91,7 @@ public final class RequestDispatcher implements RequestHandler {
                 throw new IllegalArgumentException("two handlers for " + handler.api());
             }
         }
-        this.apiVersions = new ApiVersionsHandler(this.handlers.values(), features);
+        this.apiVersions = new ApiVersionsHandler(this.handlers.values(), features, self);
         if (this.handlers.put(ApiKey.API_VERSIONS, apiVersions) != null) {
             throw new IllegalArgumentException("ApiVersions already has a handler");
         }

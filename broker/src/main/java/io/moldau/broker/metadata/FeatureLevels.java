@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,8 @@ public final class FeatureLevels {
 
     /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. */
     private final Set<Integer> watched = new HashSet<>();
+
+    private final CompletableFuture<Void> firstReading = new CompletableFuture<>();
 
     private long watchEpoch;
     private boolean raisedFeatureEpoch;
@@ -54,7 +57,41 @@ public final class FeatureLevels {
         metadata.listen(levels::onImage);
         config.listen(changed -> levels.update());
         levels.onImage(metadata.image());
+        levels.readFirst();
         return levels;
+    }
+
+    /** The controller names the live brokers only after this one has registered, and clients connect before that. */
+    private void readFirst() {
+        store.children(StorePaths.BROKER_IDS, ids -> {
+            if (!ids.isDone()) {
+                firstReading.complete(null);
+                return;
+            }
+            List<String> paths = ids.value().stream()
+                    .map(id -> StorePaths.BROKER_IDS + "/" + id)
+                    .toList();
+            store.readAll(paths, nodes -> {
+                if (nodes.isDone() && brokers.isEmpty()) {
+                    inForce = inForce.offeringKafka4(
+                            nodes.value().values().stream().allMatch(FeatureLevels::servesKafka4));
+                }
+                firstReading.complete(null);
+            });
+        });
+    }
+
+    private static boolean servesKafka4(StoredNode registration) {
+        try {
+            return BrokerAbilities.of(registration).servesKafka4();
+        } catch (MalformedNodeException e) {
+            return false;
+        }
+    }
+
+    /** Completes on the loop, when {@link FinalizedFeatures#offersKafka4} is decided or the store has failed. */
+    public CompletableFuture<Void> firstReading() {
+        return firstReading;
     }
 
     private void onImage(MetadataImage next) {

@@ -59,6 +59,12 @@ public record MetadataImage(
         return name == null ? null : topics.get(name);
     }
 
+    /** The name of the topic with this id; empty if none is known. */
+    public String nameOf(Uuid id) {
+        String name = topicNames.get(id);
+        return name == null ? "" : name;
+    }
+
     /** Whether the cluster may have this partition. */
     public boolean mayHave(TopicPartition partition) {
         return !isComplete || partition(partition.topic(), partition.partition()) != null;

@@ -17,6 +17,7 @@ final class OffsetLookup {
     static final long MAX_TIMESTAMP = -3;
     static final long EARLIEST_LOCAL = -4;
     static final long LATEST_TIERED = -5;
+    static final long EARLIEST_PENDING_UPLOAD = -6;
 
     /** The log has no record with that timestamp or a later one, or no tiered record. Not an error (KIP-79). */
     static final TimestampedOffset NOT_FOUND = new TimestampedOffset(-1, -1, -1);
@@ -36,7 +37,7 @@ final class OffsetLookup {
             return new TimestampedOffset(-1, end, leaderEpoch);
         } else if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
             return new TimestampedOffset(-1, log.logStartOffset(), log.epochs().epochFor(log.logStartOffset()));
-        } else if (timestamp == LATEST_TIERED) {
+        } else if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
             return NOT_FOUND;
         } else if (timestamp == MAX_TIMESTAMP) {
             return visible(log.offsetOfMaxTimestamp(), end);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.api.cluster.DescribeTopicPartitionsHandler;
+import io.moldau.broker.api.cluster.OneBroker;
 import io.moldau.broker.api.produce.ProduceHandler;
 import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.metadata.FinalizedFeatures;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -81,6 +84,27 @@ class RequestDispatcherTest {
                                 new ApiVersion((short) LIST_GROUPS, (short) 0, (short) 4),
                                 new ApiVersion((short) API_VERSIONS, (short) 0, (short) 4));
             }
+        }
+    }
+
+    @Test
+    void theVersionsOfKafka4AreOfferedOnlyWithoutOlderBrokers() throws Exception {
+        AtomicBoolean isAlone = new AtomicBoolean();
+        var dispatcher = new RequestDispatcher(
+                List.of(new DescribeTopicPartitionsHandler(new OneBroker().metadata, 1)),
+                () -> FinalizedFeatures.UNKNOWN.offeringKafka4(isAlone.get()),
+                HEAP_BYTES);
+        try (TestBroker broker = new TestBroker(dispatcher, Map.of());
+                RawClient client = new RawClient(broker.port())) {
+            client.header(API_VERSIONS, 0, 1, 10).flush();
+            assertThat(read(client.responseBytes(), 0).apiKeys())
+                    .containsExactly(new ApiVersion((short) API_VERSIONS, (short) 0, (short) 4));
+            isAlone.set(true);
+            client.header(API_VERSIONS, 0, 2, 10).flush();
+            assertThat(read(client.responseBytes(), 0).apiKeys())
+                    .containsExactly(
+                            new ApiVersion((short) API_VERSIONS, (short) 0, (short) 5),
+                            new ApiVersion(ApiKey.DESCRIBE_TOPIC_PARTITIONS.id(), (short) 0, (short) 0));
         }
     }
 

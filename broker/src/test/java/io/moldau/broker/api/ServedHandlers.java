@@ -171,9 +171,9 @@ public final class ServedHandlers {
         disconnect();
     }
 
-    /** Sends a request in the highest version, and runs all due tasks. */
+    /** Sends a request in the highest version that older brokers have too, and runs all due tasks. */
     public <R extends ApiMessage> Answer<R> ask(ApiMessage request, Class<R> responseType) {
-        return ask(request, request.apiKey().highestVersion(), responseType);
+        return ask(request, request.apiKey().highestOlderVersion(), responseType);
     }
 
     /** Sends a request in one version, and runs all due tasks. */

@@ -307,7 +307,15 @@ public final class Controller {
     public void reassign(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        whenActive(callback, now -> now.reassignments().request(targets, callback));
+        reassign(targets, true, callback);
+    }
+
+    /** The same; unless {@code mayResize}, a target that would change the replication factor is refused (KIP-860). */
+    public void reassign(
+            Map<TopicPartition, Optional<List<Integer>>> targets,
+            boolean mayResize,
+            Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
+        whenActive(callback, now -> now.reassignments().request(targets, mayResize, callback));
     }
 
     /** Lists the running reassignments of some partitions or, when empty, of all. */

@@ -44,11 +44,12 @@ final class Reassignments {
     /** Serves {@link Controller#reassign}. */
     void request(
             Map<TopicPartition, Optional<List<Integer>>> targets,
+            boolean mayResize,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
         if (waiting.size() >= Decisions.MAX_WAITING) {
             callback.accept(Optional.empty());
         } else {
-            begin(targets, false, callback);
+            begin(targets, false, mayResize, callback);
         }
     }
 
@@ -56,17 +57,18 @@ final class Reassignments {
     void adopt(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
-        begin(targets, true, callback);
+        begin(targets, true, true, callback);
     }
 
     private void begin(
             Map<TopicPartition, Optional<List<Integer>>> targets,
             boolean isStored,
+            boolean mayResize,
             Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
         // An earlier request that still waits must not overrule this one afterwards.
         waiting.forEach(earlier -> earlier.open.keySet().removeAll(targets.keySet()));
         rollCalls.advance();
-        new Request(targets, isStored, callback).await();
+        new Request(targets, isStored, mayResize, callback).await();
     }
 
     /** Targets that are decided on when none removes a replica in favour of brokers that may all be dead. */
@@ -77,16 +79,19 @@ final class Reassignments {
         /** Whether a tool has written the targets to the store. */
         private final boolean isStored;
 
+        private final boolean mayResize;
         private final Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback;
         private boolean isSafe;
 
         Request(
                 Map<TopicPartition, Optional<List<Integer>>> targets,
                 boolean isStored,
+                boolean mayResize,
                 Consumer<Optional<Map<TopicPartition, Result<Boolean>>>> callback) {
             this.partitions = targets.keySet();
             this.open = new LinkedHashMap<>(targets);
             this.isStored = isStored;
+            this.mayResize = mayResize;
             this.callback = callback;
         }
 
@@ -98,7 +103,9 @@ final class Reassignments {
                 Function<ClusterImage, Decision<Map<TopicPartition, Result<Boolean>>>> policy = image -> {
                     isSafe = answered.test(image); // decisions ahead of this one may have changed an ISR
                     Map<TopicPartition, Optional<List<Integer>>> targets = isSafe ? open : Map.of();
-                    return isStored ? Reassignment.adopt(image, targets) : Reassignment.request(image, targets);
+                    return isStored
+                            ? Reassignment.adopt(image, targets)
+                            : Reassignment.request(image, targets, mayResize);
                 };
                 if (isStored) {
                     decisions.submit(ControllerEvent.PARTITION_REASSIGNMENT, name, policy, this::onDecided);

@@ -50,20 +50,29 @@ public final class Reassignment {
      */
     public static Decision<Map<TopicPartition, Result<Boolean>>> request(
             ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets) {
-        return request(image, targets, image::isLive);
+        return request(image, targets, true);
+    }
+
+    /** The same; unless {@code mayResize}, a target has to be as large as the partition's present target. */
+    public static Decision<Map<TopicPartition, Result<Boolean>>> request(
+            ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets, boolean mayResize) {
+        return request(image, targets, image::isLive, mayResize);
     }
 
     /** The same for the order of a tool in the store, which may name a broker that is down, and then waits for it. */
     public static Decision<Map<TopicPartition, Result<Boolean>>> adopt(
             ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets) {
-        return request(image, targets, id -> id >= 0);
+        return request(image, targets, id -> id >= 0, true);
     }
 
     private static Decision<Map<TopicPartition, Result<Boolean>>> request(
-            ClusterImage image, Map<TopicPartition, Optional<List<Integer>>> targets, IntPredicate mayJoin) {
+            ClusterImage image,
+            Map<TopicPartition, Optional<List<Integer>>> targets,
+            IntPredicate mayJoin,
+            boolean mayResize) {
         Reassignment reassignment = new Reassignment(image);
         Map<TopicPartition, Result<Boolean>> results = new LinkedHashMap<>();
-        targets.forEach((key, target) -> results.put(key, reassignment.request(key, target, mayJoin)));
+        targets.forEach((key, target) -> results.put(key, reassignment.request(key, target, mayJoin, mayResize)));
         List.copyOf(reassignment.moved.keySet()).forEach(topic -> reassignment.refuseIfTooLarge(topic, results));
         reassignment.storeAssignments();
         reassignment.storeLeaderships();
@@ -159,7 +168,8 @@ public final class Reassignment {
         return topic == null || image.deleting().contains(key.topic()) ? null : topic.partition(key.partition());
     }
 
-    private Result<Boolean> request(TopicPartition key, Optional<List<Integer>> target, IntPredicate mayJoin) {
+    private Result<Boolean> request(
+            TopicPartition key, Optional<List<Integer>> target, IntPredicate mayJoin, boolean mayResize) {
         PartitionImage partition = find(image, key);
         if (partition == null) {
             return Result.rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
@@ -171,6 +181,13 @@ public final class Reassignment {
         Optional<String> problem = target.flatMap(replicas -> problemOf(image, replicas, now, mayJoin));
         if (problem.isPresent()) {
             return Result.rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem.get());
+        }
+        int factor = now.target().size();
+        if (!mayResize && target.isPresent() && target.get().size() != factor) {
+            return Result.rejected(
+                    ErrorCode.INVALID_REPLICATION_FACTOR,
+                    "the request forbids to change the replication factor from " + factor + " to "
+                            + target.get().size());
         }
         Assignment next = now.towards(target.orElseGet(now::origin));
         LeaderAndIsr leadership = partition.leadership();

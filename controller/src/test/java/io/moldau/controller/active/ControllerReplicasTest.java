@@ -269,6 +269,26 @@ class ControllerReplicasTest extends ControllerScene {
     }
 
     @Test
+    void aRequestMayForbidAnotherReplicationFactor() {
+        Node one = new Node(1).start();
+        new Node(2).start();
+        new Node(3).start();
+        topicOn(one, 1);
+        TopicPartition key = new TopicPartition("t", 0);
+        List<ErrorCode> errors = new ArrayList<>();
+        // While the partition moves it has two replicas, and its factor is still 1.
+        for (List<Integer> target : List.of(List.of(1, 2), List.of(2), List.of(2, 3), List.of(3))) {
+            one.controller.reassign(
+                    Map.of(key, Optional.of(target)),
+                    false,
+                    answer -> answer.orElseThrow().values().forEach(result -> errors.add(result.error())));
+            scheduler.runReady();
+        }
+        ErrorCode refused = ErrorCode.INVALID_REPLICATION_FACTOR;
+        assertThat(errors).containsExactly(refused, ErrorCode.NONE, refused, ErrorCode.NONE);
+    }
+
+    @Test
     void anInvalidTargetIsRejected() {
         Node one = new Node(1).start();
         topicOn(one, 1);

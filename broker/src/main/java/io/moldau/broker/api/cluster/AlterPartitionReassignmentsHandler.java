@@ -55,11 +55,13 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
         }
         controller.reassign(
                 targets,
-                answer -> respond.accept(answer.map(AlterPartitionReassignmentsHandler::response)
+                message.allowReplicationFactorChange(),
+                answer -> respond.accept(answer.map(results -> response(message, results))
                         .orElseGet(() -> failed(message, ErrorCode.NOT_CONTROLLER))));
     }
 
-    private static AlterPartitionReassignmentsResponse response(Map<TopicPartition, Result<Boolean>> results) {
+    private static AlterPartitionReassignmentsResponse response(
+            AlterPartitionReassignmentsRequest message, Map<TopicPartition, Result<Boolean>> results) {
         Map<String, List<ReassignablePartitionResponse>> topics = new LinkedHashMap<>();
         results.forEach((key, result) -> topics.computeIfAbsent(key.topic(), name -> new ArrayList<>())
                 .add(ReassignablePartitionResponse.builder()
@@ -70,6 +72,7 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
         List<ReassignableTopicResponse> responses = new ArrayList<>(topics.size());
         topics.forEach((name, partitions) -> responses.add(new ReassignableTopicResponse(name, partitions)));
         return AlterPartitionReassignmentsResponse.builder()
+                .allowReplicationFactorChange(message.allowReplicationFactorChange())
                 .responses(responses)
                 .build();
     }

@@ -15,7 +15,10 @@ import io.moldau.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers DescribeCluster: the cluster id, the live brokers and the controller. */
+/**
+ * Answers DescribeCluster: the cluster id, the live brokers and the controller. No broker is fenced, because a
+ * registration ends with its session.
+ */
 public final class DescribeClusterHandler implements ApiHandler<DescribeClusterRequest> {
 
     private static final byte BROKERS = 1;

@@ -75,6 +75,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     public ApiMessage failure(MetadataRequest message, ApiException error) {
         List<MetadataRequestTopic> requested = message.topics() == null ? List.of() : message.topics();
         return MetadataResponse.builder()
+                .errorCode(error.error().code())
                 .topics(requested.stream()
                         .map(topic -> failed(error.error(), topic.name() == null ? "" : topic.name(), topic.topicId()))
                         .toList())

@@ -45,7 +45,7 @@ final class TopicDescriber {
                 .build();
     }
 
-    private MetadataResponsePartition describe(PartitionMetadata partition) {
+    MetadataResponsePartition describe(PartitionMetadata partition) {
         ErrorCode error = leaderError(partition);
         boolean reachable = error == ErrorCode.NONE;
         List<Integer> replicas = partition.replicas();

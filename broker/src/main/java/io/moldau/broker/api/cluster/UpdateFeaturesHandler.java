@@ -29,6 +29,9 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     private static final int UPGRADE = 1;
     private static final int UNSAFE_DOWNGRADE = 3;
 
+    /** From this version on, a request has one result: all of its updates are stored, or none. */
+    private static final int ATOMIC_SINCE = 2;
+
     private final ConfigChanges changes;
     private final FeatureLevels levels;
 
@@ -50,12 +53,23 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
                 .isEmpty()) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "the request names a feature twice");
         }
+        if (request.header().apiVersion() >= ATOMIC_SINCE) {
+            update(
+                    request,
+                    message.featureUpdates(),
+                    message.validateOnly(),
+                    error -> request.respond(error.map(refusal -> failure(message, refusal))
+                            .orElseGet(() -> UpdateFeaturesResponse.builder()
+                                    .errorMessage(null)
+                                    .build())));
+            return;
+        }
         Gather.<FeatureUpdateKey, UpdatableFeatureResult>each(
                 request.loop(),
                 message.featureUpdates(),
                 (update, done) -> update(
                         request,
-                        update,
+                        List.of(update),
                         message.validateOnly(),
                         error -> done.accept(new UpdatableFeatureResult(
                                 update.feature(),
@@ -70,20 +84,28 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
     }
 
     private void update(
-            Request request, FeatureUpdateKey update, boolean validateOnly, Consumer<Optional<ApiException>> done) {
-        Feature feature;
-        try {
-            feature = checked(update);
-        } catch (ApiException e) {
-            done.accept(Optional.of(e));
-            return;
+            Request request,
+            List<FeatureUpdateKey> updates,
+            boolean validateOnly,
+            Consumer<Optional<ApiException>> done) {
+        Map<String, String> settings = new TreeMap<>();
+        for (FeatureUpdateKey update : updates) {
+            try {
+                settings.put(checked(update).key(), Integer.toString(update.maxVersionLevel()));
+            } catch (ApiException e) {
+                done.accept(Optional.of(
+                        request.header().apiVersion() < ATOMIC_SINCE
+                                ? e
+                                : refusal((updates.size() > 1 ? update.feature() + ": " : "") + e.getMessage())));
+                return;
+            }
         }
         changes.change(
                 new ConfigResource(ConfigResource.BROKER, ""),
                 (validator, before) -> {
                     request.requireAwaited();
                     Map<String, String> after = new TreeMap<>(before);
-                    after.put(feature.key(), Integer.toString(update.maxVersionLevel()));
+                    after.putAll(settings);
                     return after;
                 },
                 validateOnly,

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.AppendReply;
+import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
@@ -17,6 +18,7 @@ import io.moldau.protocol.message.ProduceRequest.PartitionProduceData;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
 import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.wire.Uuid;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -36,6 +38,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     /** From this version on, partitions become part of a transaction with its first batch (KIP-890). */
     private static final int ADDS_PARTITIONS_SINCE = 12;
+
+    private static final Uuid[] BY_NAME = {};
 
     private final Partitions partitions;
     private final Supplier<MetadataImage> cluster;
@@ -70,20 +74,34 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     @Override
     public void handle(Request request, ProduceRequest body) {
-        List<TopicPartition> ids = new ArrayList<>();
-        List<ByteBuf> batches = new ArrayList<>();
+        boolean byId = request.header().apiVersion() >= TopicProduceData.TOPIC_ID_SINCE;
+        if (byId && lacksTopicIds(body)) {
+            request.disconnect("the controller gives topics no ids, so the producer has to negotiate an older version");
+            return;
+        }
+        int count = 0;
         for (TopicProduceData topic : body.topicData()) {
+            count += topic.partitionData().size();
+        }
+        List<TopicPartition> ids = new ArrayList<>(count);
+        List<ByteBuf> batches = new ArrayList<>(count);
+        Uuid[] topicIds = byId ? new Uuid[count] : BY_NAME;
+        for (TopicProduceData topic : body.topicData()) {
+            String name = byId ? cluster.get().nameOf(topic.topicId()) : topic.name();
             for (PartitionProduceData partition : topic.partitionData()) {
-                ids.add(new TopicPartition(topic.name(), partition.index()));
+                if (byId) {
+                    topicIds[ids.size()] = topic.topicId();
+                }
+                ids.add(new TopicPartition(name, partition.index()));
                 batches.add(
                         partition.records() instanceof MemoryRecords records
                                 ? records.buffer()
                                 : Unpooled.EMPTY_BUFFER);
             }
         }
-        ProduceResponder answer = new ProduceResponder(request, body, cluster);
+        ProduceResponder answer = new ProduceResponder(request, body, ids, cluster);
         Gather<AppendReply> replies = new Gather<>(request.loop(), ids.size(), answer::send);
-        ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body, batches, request.access());
+        ProduceRules rules = ProduceRules.of(request.header().apiVersion(), body, ids, batches, request.access());
         AtomicInteger inUse = new AtomicInteger(ids.size());
         Runnable released = () -> {
             if (inUse.decrementAndGet() == 0 && body.acks() == ALL) {
@@ -101,6 +119,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
                         request,
                         shard,
                         ids.get(index),
+                        byId ? topicIds[index] : Uuid.ZERO,
                         batches.get(index),
                         body,
                         rules,
@@ -108,10 +127,20 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
                         reply -> replies.put(index, reply)));
     }
 
+    /** A Kafka broker with a protocol below 2.8 has become the controller since the producer connected. */
+    private boolean lacksTopicIds(ProduceRequest body) {
+        return !body.topicData().isEmpty()
+                && body.topicData().get(0).topicId().equals(Uuid.ZERO)
+                && cluster.get().topics().values().stream()
+                        .anyMatch(topic -> topic.id().equals(Uuid.ZERO));
+    }
+
+    /** @param topicId zero if the request names topics */
     private void append(
             Request request,
             PartitionShard shard,
             TopicPartition id,
+            Uuid topicId,
             ByteBuf batch,
             ProduceRequest body,
             ProduceRules rules,
@@ -127,9 +156,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         try {
             TransactionCheck check =
                     check(id, body.transactionalId(), request.header().apiVersion());
-            shard.require(id)
-                    .appends()
-                    .append(batch.nioBuffer(), body.acks(), body.timeoutMs(), check, released, reply);
+            Partition partition = shard.require(id);
+            Uuid ofLog = partition.log().topicId();
+            if (!topicId.equals(Uuid.ZERO) && ofLog != null && !ofLog.equals(topicId)) {
+                throw new ApiException(ErrorCode.UNKNOWN_TOPIC_ID, "the log belongs to another topic of this name");
+            }
+            partition.appends().append(batch.nioBuffer(), body.acks(), body.timeoutMs(), check, released, reply);
         } catch (RuntimeException e) {
             released.run();
             ApiException error = request.errorOf(e);

@@ -5,8 +5,8 @@ import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.AppendReply;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ProduceRequest;
-import io.moldau.protocol.message.ProduceRequest.PartitionProduceData;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
 import io.moldau.protocol.message.ProduceResponse;
 import io.moldau.protocol.message.ProduceResponse.BatchIndexAndErrorMessage;
@@ -15,7 +15,6 @@ import io.moldau.protocol.message.ProduceResponse.NodeEndpoint;
 import io.moldau.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.moldau.protocol.message.ProduceResponse.TopicProduceResponse;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -25,11 +24,14 @@ final class ProduceResponder {
 
     private final Request request;
     private final ProduceRequest body;
+    private final List<TopicPartition> ids;
     private final Supplier<MetadataImage> cluster;
 
-    ProduceResponder(Request request, ProduceRequest body, Supplier<MetadataImage> cluster) {
+    /** @param ids the partitions of the request, in its order */
+    ProduceResponder(Request request, ProduceRequest body, List<TopicPartition> ids, Supplier<MetadataImage> cluster) {
         this.request = request;
         this.body = body;
+        this.ids = ids;
         this.cluster = cluster;
     }
 
@@ -62,15 +64,15 @@ final class ProduceResponder {
                 cluster.get(),
                 request.listener(),
                 request.header().apiVersion() >= ProduceResponse.NODE_ENDPOINTS_SINCE);
-        Iterator<AppendReply> next = replies.iterator();
+        int next = 0;
         List<TopicProduceResponse> topics = new ArrayList<>(body.topicData().size());
         for (TopicProduceData topic : body.topicData()) {
             List<PartitionProduceResponse> answers =
                     new ArrayList<>(topic.partitionData().size());
-            for (PartitionProduceData partition : topic.partitionData()) {
-                answers.add(answer(topic.name(), partition.index(), next.next(), hints));
+            for (int end = next + topic.partitionData().size(); next < end; next++) {
+                answers.add(answer(ids.get(next).topic(), ids.get(next).partition(), replies.get(next), hints));
             }
-            topics.add(new TopicProduceResponse(topic.name(), answers));
+            topics.add(new TopicProduceResponse(topic.name(), topic.topicId(), answers));
         }
         return ProduceResponse.builder()
                 .responses(topics)

@@ -5,6 +5,7 @@ import io.moldau.broker.partition.AppendReply;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
 import io.moldau.protocol.record.CompressionType;
@@ -21,17 +22,23 @@ import org.jspecify.annotations.Nullable;
  * @param refusal refuses every batch, or null
  * @param zstdAllowed whether clients of this version know zstd (KIP-110)
  * @param messagesAllowed whether this version carries message sets of formats 0 and 1
+ * @param byId whether the request names topics by id; an unknown one has an empty name
  * @param deniedTopics the topics to which the client may not write
  */
 record ProduceRules(
-        @Nullable AppendReply refusal, boolean zstdAllowed, boolean messagesAllowed, Set<String> deniedTopics) {
+        @Nullable AppendReply refusal,
+        boolean zstdAllowed,
+        boolean messagesAllowed,
+        boolean byId,
+        Set<String> deniedTopics) {
 
     private static final int ZSTD_SINCE = 7;
 
     /** The first version that carries only batches of format v2. */
     private static final int BATCHES_SINCE = 3;
 
-    static ProduceRules of(int version, ProduceRequest body, List<ByteBuf> batches, Access access) {
+    static ProduceRules of(
+            int version, ProduceRequest body, List<TopicPartition> ids, List<ByteBuf> batches, Access access) {
         if (access.isRestricted() && batches.stream().anyMatch(ProduceRules::isTransactional)) {
             String id = body.transactionalId();
             if (id == null || !access.allows(Permission.WRITE_TRANSACTIONAL_ID, id)) {
@@ -39,18 +46,24 @@ record ProduceRules(
                         AppendReply.failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null),
                         false,
                         false,
+                        false,
                         Set.of());
             }
         }
-        Set<String> denied = access.denied(Permission.WRITE_TOPIC, body.topicData(), TopicProduceData::name);
+        boolean byId = version >= TopicProduceData.TOPIC_ID_SINCE;
+        List<TopicPartition> known = byId && access.isRestricted()
+                ? ids.stream().filter(id -> !id.topic().isEmpty()).toList()
+                : ids;
+        Set<String> denied = access.denied(Permission.WRITE_TOPIC, known, TopicPartition::topic);
         if (body.acks() < -1 || body.acks() > 1) {
             return new ProduceRules(
                     AppendReply.failed(ErrorCode.INVALID_REQUIRED_ACKS, "acks=" + body.acks() + ": must be 0, 1 or -1"),
                     false,
                     false,
+                    byId,
                     denied);
         }
-        return new ProduceRules(null, version >= ZSTD_SINCE, version < BATCHES_SINCE, denied);
+        return new ProduceRules(null, version >= ZSTD_SINCE, version < BATCHES_SINCE, byId, denied);
     }
 
     /** The header of each batch decides, not whether the request has a transactional id (CVE-2018-17196). */
@@ -73,7 +86,9 @@ record ProduceRules(
     /** The refusal of this batch, or null if its partition decides. */
     @Nullable
     AppendReply refuse(String topic, ByteBuf batch) {
-        if (deniedTopics.contains(topic)) {
+        if (byId && topic.isEmpty()) {
+            return AppendReply.failed(ErrorCode.UNKNOWN_TOPIC_ID, null);
+        } else if (deniedTopics.contains(topic)) {
             return AppendReply.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null);
         } else if (InternalTopics.contains(topic)) {
             return AppendReply.failed(

@@ -103,7 +103,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         return DescribeLogDirsResponse.builder().results(results).build();
     }
 
-    private static DescribeLogDirsResult result(LogDir dir, List<Size> sizes) {
+    private DescribeLogDirsResult result(LogDir dir, List<Size> sizes) {
         if (!dir.isOnline()) {
             return DescribeLogDirsResult.builder()
                     .logDir(dir.name())
@@ -124,6 +124,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                 .logDir(dir.name())
                 .totalBytes(dir.totalBytes())
                 .usableBytes(dir.usableBytes())
+                .isCordoned(store.isCordoned(dir))
                 .topics(topics.entrySet().stream()
                         .map(topic -> new DescribeLogDirsTopic(topic.getKey(), topic.getValue()))
                         .toList())

@@ -34,7 +34,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
     /** The lowest special timestamp that a version knows; the others lie between it and −1. */
     private static long oldestSpecial(int version) {
-        return version >= 9 ? -5 : version == 8 ? -4 : version == 7 ? -3 : -2;
+        return version >= 11 ? -6 : version >= 9 ? -5 : version == 8 ? -4 : version == 7 ? -3 : -2;
     }
 
     /** The replica id of clients that query this replica whether or not it leads. */

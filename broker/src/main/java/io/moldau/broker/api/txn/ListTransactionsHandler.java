@@ -7,6 +7,7 @@ import io.moldau.broker.coordinator.txn.TransactionCoordinator.Listed;
 import io.moldau.broker.coordinator.txn.TransactionMetadata;
 import io.moldau.broker.coordinator.txn.TransactionState;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.pattern.NameFilter;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
@@ -15,6 +16,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ListTransactionsRequest;
 import io.moldau.protocol.message.ListTransactionsResponse;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +28,12 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
 
     private final Coordinators<TransactionCoordinator> coordinators;
     private final Clock clock;
+    private final Background jobThreads;
 
-    public ListTransactionsHandler(Coordinators<TransactionCoordinator> coordinators, Clock clock) {
+    /** @param jobThreads match the patterns of clients */
+    public ListTransactionsHandler(
+            Coordinators<TransactionCoordinator> coordinators, Clock clock, Background jobThreads) {
+        this.jobThreads = jobThreads;
         this.coordinators = coordinators;
         this.clock = clock;
     }
@@ -43,10 +49,38 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
         coordinators.<List<Listed>>queryAll(
                 request.loop(),
                 (coordinator, reply) -> reply.accept(coordinator.list(filter)),
-                (lists, someStillLoad) -> request.respond(
-                        someStillLoad
-                                ? failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
-                                : response(request.access(), message, lists)));
+                (lists, someStillLoad) -> {
+                    if (someStillLoad) {
+                        request.respond(failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+                    } else {
+                        respond(request, message, visible(request.access(), lists));
+                    }
+                });
+    }
+
+    private static List<Listed> visible(Access access, List<List<Listed>> lists) {
+        return lists.stream()
+                .flatMap(List::stream)
+                .filter(each -> access.allowsQuietly(Permission.DESCRIBE_TRANSACTIONAL_ID, each.id()))
+                .toList();
+    }
+
+    private void respond(Request request, ListTransactionsRequest message, List<Listed> visible) {
+        String pattern = message.transactionalIdPattern();
+        if (pattern == null || pattern.isEmpty()) {
+            request.respond(response(message, visible));
+            return;
+        }
+        jobThreads.run(
+                () -> NameFilter.matching(pattern, visible, Listed::id),
+                request.loop(),
+                (matching, error) -> request.respond(
+                        matching != null
+                                ? response(message, matching)
+                                : failed(
+                                        error instanceof ApiException refusal
+                                                ? refusal.error()
+                                                : ErrorCode.UNKNOWN_SERVER_ERROR)));
     }
 
     private static Predicate<TransactionMetadata> filter(ListTransactionsRequest message, long nowMs) {
@@ -59,15 +93,12 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
                 && (longerThanMs < 0 || nowMs - metadata.startMs() > longerThanMs);
     }
 
-    private static ListTransactionsResponse response(
-            Access access, ListTransactionsRequest message, List<List<Listed>> lists) {
+    private static ListTransactionsResponse response(ListTransactionsRequest message, List<Listed> listed) {
         return ListTransactionsResponse.builder()
                 .unknownStateFilters(message.stateFilters().stream()
                         .filter(state -> TransactionState.named(state).isEmpty())
                         .toList())
-                .transactionStates(lists.stream()
-                        .flatMap(List::stream)
-                        .filter(each -> access.allowsQuietly(Permission.DESCRIBE_TRANSACTIONAL_ID, each.id()))
+                .transactionStates(listed.stream()
                         .map(each -> new ListTransactionsResponse.TransactionState(
                                 each.id(),
                                 each.metadata().producer().id(),

@@ -525,6 +525,11 @@ public final class LogStore {
         cleaner.configure(changed);
     }
 
+    /** Whether a directory takes no new replica; on the loop. */
+    public boolean isCordoned(LogDir dir) {
+        return placement.isCordoned(dir);
+    }
+
     /** Applies the cordon to new logs and moves, and the rate to the moves that are under way. */
     public void configure(LogMoveConfig changed) {
         placement.cordon(changed::isCordoned);

@@ -96,6 +96,7 @@ public final class ApiPermissions {
 
             // Topics and settings
             case METADATA -> inHandler(DESCRIBE_TOPIC, CREATE_IN_CLUSTER, CREATE_TOPIC, DESCRIBE_CLUSTER);
+            case DESCRIBE_TOPIC_PARTITIONS -> inHandler(DESCRIBE_TOPIC);
             case CREATE_TOPICS -> inHandler(CREATE_IN_CLUSTER, CREATE_TOPIC, DESCRIBE_TOPIC_CONFIGS);
             case DELETE_TOPICS -> inHandler(DESCRIBE_TOPIC, DELETE_TOPIC);
             case CREATE_PARTITIONS -> inHandler(ALTER_TOPIC);

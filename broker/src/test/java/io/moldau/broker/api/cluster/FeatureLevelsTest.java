@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metadata.FinalizedFeatures;
+import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.config.Endpoint;
 import io.moldau.config.Feature;
 import io.moldau.config.SecurityProtocol;
@@ -19,6 +20,7 @@ import io.moldau.protocol.message.UpdateFeaturesRequest;
 import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
 import io.moldau.protocol.message.UpdateFeaturesResponse;
 import io.moldau.protocol.message.UpdateFeaturesResponse.UpdatableFeatureResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,47 @@ class FeatureLevelsTest {
         ask(Feature.GROUPS.name(), 0, DOWNGRADE, false);
         assertThat(levels.inForce().level(Feature.GROUPS)).isZero();
         assertThat(levels.inForce().epoch()).isZero();
+    }
+
+    @Test
+    void theVersionsOfKafka4AreOfferedWhileNoOlderBrokerLives() {
+        assertThat(levels.inForce().offersKafka4()).isTrue();
+        join(2, true);
+        assertThat(levels.inForce().offersKafka4()).isFalse();
+        leave(2);
+        assertThat(levels.inForce().offersKafka4()).isTrue();
+    }
+
+    @Test
+    void theOfferIsDecidedBeforeAControllerHasNamedTheBrokers() {
+        assertThat(atStart().inForce().offersKafka4()).isTrue();
+        join(2, true);
+        assertThat(atStart().inForce().offersKafka4()).isFalse();
+    }
+
+    private FeatureLevels atStart() {
+        List<FeatureLevels> started = new ArrayList<>();
+        broker.loop.call(() ->
+                started.add(FeatureLevels.follow(broker.store, new MetadataCache(broker.loop), broker.currentConfig)));
+        broker.scheduler.runReady();
+        assertThat(started.get(0).firstReading()).isCompleted();
+        return started.get(0);
+    }
+
+    @Test
+    void version2StoresAllUpdatesOrNone() {
+        assertThat(raiseBoth(9).errorMessage()).isEqualTo("group.version: the levels are 0 to 1");
+        assertThat(stored()).isZero();
+        assertThat(raiseBoth(1).errorCode()).isZero();
+        assertThat(List.of(inForce(), levels.inForce().level(Feature.GROUPS))).containsExactly(2, 1);
+    }
+
+    private UpdateFeaturesResponse raiseBoth(int groupVersion) {
+        List<FeatureUpdateKey> updates = List.of(
+                new FeatureUpdateKey(NAME, (short) 2, false, (byte) UPGRADE),
+                new FeatureUpdateKey(Feature.GROUPS.name(), (short) groupVersion, false, (byte) UPGRADE));
+        return served.ask(new UpdateFeaturesRequest(1_000, updates, false), 2, UpdateFeaturesResponse.class)
+                .response();
     }
 
     @Test

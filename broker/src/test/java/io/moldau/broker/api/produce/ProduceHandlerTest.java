@@ -8,6 +8,7 @@ import io.moldau.broker.coordinator.txn.NoCoordinator;
 import io.moldau.broker.coordinator.txn.TransactionVerifier;
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.partition.PartitionFixture;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
@@ -24,13 +25,19 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Dialer;
 import io.moldau.protocol.transport.client.FakeBroker;
+import io.moldau.protocol.transport.client.RpcFailure;
 import io.moldau.protocol.transport.client.RpcOptions;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.sim.network.SimTransport;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.pcollections.HashTreePMap;
+import org.pcollections.IntTreePMap;
 
 class ProduceHandlerTest {
 
@@ -116,6 +123,42 @@ class ProduceHandlerTest {
                 new RpcOptions("1", 1_000, 1_000, 5, ConnectionOptions.defaults()));
         return new TransactionVerifier(
                 id -> coordinator, endpoint.listener(), dialer, new SplittableRandom(1), () -> true);
+    }
+
+    @Test
+    void aTopicIdReachesOnlyTheLogThatHasIt() {
+        broker.lead(PartitionFixture.ZERO);
+        Uuid predecessor = new Uuid(9, 9);
+        String name = PartitionFixture.ZERO.topic();
+        ServedHandlers byId = servedWith(Map.of(), Map.of(PartitionFixture.TOPIC_ID, name, predecessor, name));
+
+        assertThat(Stream.of(predecessor, new Uuid(8, 8), Uuid.ZERO).map(id -> error(produce(byId, id))))
+                .containsOnly(ErrorCode.UNKNOWN_TOPIC_ID);
+        assertThat(broker.find(PartitionFixture.ZERO).log().endOffset()).isZero();
+        assertThat(error(produce(byId, PartitionFixture.TOPIC_ID))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aProducerNegotiatesAgainWhenTopicsHaveLostTheirIds() {
+        ServedHandlers withoutIds =
+                servedWith(Map.of("t", new TopicMetadata("t", Uuid.ZERO, IntTreePMap.empty())), Map.of());
+        assertThat(produce(withoutIds, Uuid.ZERO).failure())
+                .extracting(RpcFailure::kind)
+                .isEqualTo(RpcFailure.Kind.DISCONNECTED);
+    }
+
+    private ServedHandlers servedWith(Map<String, TopicMetadata> topics, Map<Uuid, String> names) {
+        MetadataImage image =
+                new MetadataImage(1, IntTreePMap.empty(), HashTreePMap.from(topics), HashTreePMap.from(names), true);
+        return new ServedHandlers(
+                broker.scheduler, new ProduceHandler(broker.partitions(), () -> image, NoCoordinator.verifier()));
+    }
+
+    private static Answer<ProduceResponse> produce(ServedHandlers at, Uuid topic) {
+        ProduceRequest named = request(PartitionFixture.ZERO, 1, Batches.of(1, 0), null);
+        var data = new TopicProduceData("", topic, named.topicData().get(0).partitionData());
+        return at.ask(
+                new ProduceRequest(null, named.acks(), named.timeoutMs(), List.of(data)), 13, ProduceResponse.class);
     }
 
     @Test

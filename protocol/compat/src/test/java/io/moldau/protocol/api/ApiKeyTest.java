@@ -23,7 +23,7 @@ class ApiKeyTest {
                 assertThat(key.apiName()).isEqualTo(kafkas.name);
                 assertThat(key.lowestVersion()).isEqualTo(kafkas.oldestVersion());
                 int latest = kafkas.latestVersion(true);
-                assertThat((int) key.highestVersion()).isEqualTo(OF_TRANSACTION_VERSION_2.getOrDefault(key, latest));
+                assertThat(key.highestOlderVersion()).isEqualTo(OF_TRANSACTION_VERSION_2.getOrDefault(key, latest));
                 assertThat(key.isFlexible(latest)).isEqualTo(kafkas.requestHeaderVersion((short) latest) >= 2);
             }
         }

@@ -72,7 +72,7 @@ class HeaderTest {
 
     @Test
     void unknownKeysAndVersionsAreRefused() {
-        for (String start : new String[] {"ffff0000", "7fff0000", "00340000", "0001ffff", "00010012", "00037fff"}) {
+        for (String start : new String[] {"ffff0000", "7fff0000", "00340000", "0001ffff", "00010013", "00037fff"}) {
             assertThatThrownBy(() -> RequestHeader.read(reader(hex(start + "00000001" + "ffff00"))))
                     .as(start)
                     .isInstanceOf(InvalidFrameException.class);

@@ -70,7 +70,7 @@ class VersionLossTest {
     @Test
     void unknownVersionsThrowIllegalArgumentException() {
         FetchRequest fetch = FetchRequest.builder().build();
-        assertThatThrownBy(() -> Generated.write(fetch, 18)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Generated.write(fetch, 19)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> fetch.size(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 }

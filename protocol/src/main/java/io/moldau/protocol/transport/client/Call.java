@@ -9,7 +9,8 @@ import java.util.function.IntFunction;
  *
  * @param api the API of the request
  * @param minVersion the lowest version the caller can use
- * @param maxVersion the highest version the caller can use
+ * @param maxVersion the highest version the caller can use; one above {@link ApiKey#highestOlderVersion} is used only
+ *     if {@code minVersion} is above that too
  * @param request builds the request for the chosen version
  * @param responseType class of the response
  * @param timeoutMs from sending to the response, more than 0
@@ -49,6 +50,11 @@ public record Call<R extends ApiMessage>(
     /** The same call for a request that gets no response: {@link RpcCallback#onSent} ends it. */
     public Call<R> oneWay() {
         return new Call<>(api, minVersion, maxVersion, request, responseType, timeoutMs, false, callback);
+    }
+
+    /** The newer versions name topics by id or report other errors, so a caller has to ask for them. */
+    int highestUsable() {
+        return minVersion > api.highestOlderVersion() ? maxVersion : Math.min(maxVersion, api.highestOlderVersion());
     }
 
     void answer(ApiMessage response, int version) {

@@ -80,7 +80,7 @@ final class Negotiation {
 
     /** Sends the first request of an open connection. */
     void begin() {
-        requestVersions(ApiKey.API_VERSIONS.highestVersion());
+        requestVersions(ApiKey.API_VERSIONS.highestOlderVersion());
     }
 
     /** The connection has ended. */

@@ -141,11 +141,11 @@ public final class RpcChannel {
         if (!canSend() || !(state instanceof Ready ready)) {
             throw new IllegalStateException("the channel to " + broker + " accepts no call now");
         }
-        int version = ready.versions().highestCommon(call.api(), call.minVersion(), call.maxVersion());
+        int version = ready.versions().highestCommon(call.api(), call.minVersion(), call.highestUsable());
         if (version == PeerVersions.NONE) {
             String message = broker + " knows " + call.api().apiName() + " "
                     + ready.versions().describe(call.api()) + ", but " + call.minVersion() + " to "
-                    + call.maxVersion() + " is needed";
+                    + call.highestUsable() + " is needed";
             loop.execute(() -> call.fail(new RpcFailure(Kind.UNSUPPORTED_VERSION, message)));
             return;
         }

@@ -77,6 +77,16 @@ class RpcChannelTest {
     }
 
     @Test
+    void aNewerVersionIsUsedOnlyIfTheCallRequiresIt() {
+        broker.on(
+                ApiKey.METADATA, (request, header) -> MetadataResponse.builder().build());
+        RpcChannel channel = open();
+        send(channel, metadataCall("a"));
+        send(channel, metadataCall("b").withVersions(13, 13));
+        assertThat(events).containsExactly("ready", "a v12", "b v13");
+    }
+
+    @Test
     void aCallWithoutACommonVersionFailsUnsent() {
         broker.on(
                 ApiKey.METADATA,
