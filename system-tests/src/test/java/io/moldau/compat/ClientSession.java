@@ -19,7 +19,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * A program that uses a real client: for every codec it creates a topic, produces records, consumes them and compares.
@@ -41,7 +40,7 @@ final class ClientSession {
 
     private ClientSession(String bootstrap, String codec, int records) {
         this.bootstrap = bootstrap;
-        this.topic = "session-" + AppInfoParser.getVersion() + "-" + codec;
+        this.topic = "session-" + ClientVersion.get() + "-" + codec;
         this.codec = codec;
         this.records = records;
     }
@@ -58,7 +57,7 @@ final class ClientSession {
                 System.exit(1);
             }
         }
-        System.out.println("PASSED: kafka-clients " + AppInfoParser.getVersion());
+        System.out.println("PASSED: kafka-clients " + ClientVersion.get());
     }
 
     private void createTopic() throws Exception {

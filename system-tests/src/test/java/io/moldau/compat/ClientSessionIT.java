@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Unmodified Java clients of three versions produce and consume records with every codec. */
+/** Unmodified Java clients of four versions produce and consume records with every codec. */
 class ClientSessionIT {
 
     private static final int RECORDS = 6_000;
@@ -22,7 +22,7 @@ class ClientSessionIT {
     static final BrokerFixture BROKER = BrokerFixture.shared(BrokerKind.underTest());
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.8.2", "3.9.2", "4.3.1"})
+    @ValueSource(strings = {"2.8.2", "3.9.2", "4.3.1", "4.4.0"})
     void theClientReadsAllRecordsThatItSent(String version) {
         JavaProcess session = JavaProcess.start(
                 "kafka-clients " + version,

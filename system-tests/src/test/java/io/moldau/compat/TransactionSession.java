@@ -22,7 +22,6 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * What transactional producers do, as a program: they commit, abort, replace each other and die. It keeps to the part
@@ -39,7 +38,7 @@ final class TransactionSession {
     private static final int LONG_TIMEOUT_MS = Limits.HANG_MS;
 
     private final String bootstrap;
-    private final String version = AppInfoParser.getVersion();
+    private final String version = ClientVersion.get();
     private final String topic = "transactions-" + version;
     private final List<String> committed = new ArrayList<>();
 
