@@ -2,6 +2,7 @@ package io.moldau.cli.coordinator;
 
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
+import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupStored;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
@@ -23,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * A readable form of one record of a coordinator's log.
  *
  * @param group to which it belongs; empty for other records
- * @param name the key: {@code subscriber/<group>}, {@code commit/<group>/<topic>-<partition>}, or {@code
+ * @param name the key: {@code subscriber/<group>}, {@code commit/<group>/<topic>-<partition>}, {@code consumer/<group>/...}, or {@code
  *     transaction/<transactional id>}
  * @param content the value; "forgotten" for a tombstone
  */
 public record ReadableRecord(String group, String name, String content) {
 
-    private static final String TOMBSTONE = "forgotten";
+    static final String TOMBSTONE = "forgotten";
     private static final GroupRecordFormat GROUPS = new GroupRecordFormat();
     private static final TransactionRecordFormat TRANSACTIONS = new TransactionRecordFormat();
     private static final ReadableRecord UNKNOWN =
@@ -82,6 +83,9 @@ public record ReadableRecord(String group, String name, String content) {
         }
         if (record instanceof OffsetCommitted committed) {
             return commit(committed.group(), committed.topic(), committed.partition(), content(committed.offset()));
+        }
+        if (record instanceof ConsumerGroupRecord consumer) {
+            return ReadableConsumerRecords.of(consumer);
         }
         OffsetTombstone tombstone = (OffsetTombstone) record;
         return commit(tombstone.group(), tombstone.topic(), tombstone.partition(), TOMBSTONE);

@@ -75,8 +75,9 @@ final class SizeEmitter {
         String name = "this." + field.name();
         boolean nullable = context.isNullable(field);
         if (field.type() instanceof StructOf struct) {
-            if (nullable && field.isTagged()) {
-                throw new IllegalArgumentException(field.name() + ": a tagged struct cannot be null");
+            // Kafka marks a null under a tag with another byte, so only a null that is left out is the same.
+            if (nullable && field.isTagged() && !JavaTypes.defaultValue(field).equals("null")) {
+                throw new IllegalArgumentException(field.name() + ": a tagged struct can be null only by default");
             }
             String size = struct(name, struct);
             return nullable ? "1 + (" + name + " == null ? 0 : " + size + ")" : size;

@@ -1,7 +1,12 @@
 package io.moldau.broker.coordinator.group.record;
 
 /** A record in the log of a group coordinator. Immutable. */
-public sealed interface GroupRecord {
+public sealed interface GroupRecord
+        permits GroupRecord.OffsetCommitted,
+                GroupRecord.OffsetTombstone,
+                GroupRecord.GroupStored,
+                GroupRecord.GroupTombstone,
+                ConsumerGroupRecord {
 
     /** The id of the group. */
     String group();

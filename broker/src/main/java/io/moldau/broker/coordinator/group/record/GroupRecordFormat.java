@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of {@code __consumer_offsets}: key and value each begin with the version of their schema. Writes the
- * versions that Kafka 3.9 writes, and reads all older ones. Stateless.
+ * versions that Kafka 3.9 writes, and reads all older ones; groups of the consumer protocol have the records of Kafka 4. Stateless.
  */
 public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
 
@@ -41,7 +41,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         if (record instanceof OffsetTombstone tombstone) {
             return offsetKey(tombstone.group(), tombstone.topic(), tombstone.partition());
         }
-        return Versioned.write(new GroupMetadataKey(record.group()), GROUP_KEY);
+        return record instanceof ConsumerGroupRecord consumer
+                ? ConsumerRecordFormat.key(consumer)
+                : Versioned.write(new GroupMetadataKey(record.group()), GROUP_KEY);
     }
 
     private static byte[] offsetKey(String group, String topic, int partition) {
@@ -52,6 +54,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
     public byte @Nullable [] value(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
             return offsetValue(committed.offset());
+        }
+        if (record instanceof ConsumerGroupRecord consumer) {
+            return ConsumerRecordFormat.value(consumer);
         }
         return record instanceof GroupStored stored ? groupValue(stored.stored()) : null;
     }
@@ -105,7 +110,7 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
             String group = Versioned.read(key, GroupMetadataKey::read).group();
             return value == null ? new GroupTombstone(group) : new GroupStored(group, group(value));
         }
-        return null;
+        return ConsumerRecordFormat.read(key, value);
     }
 
     private static CommittedOffset offset(ByteBuffer bytes) {

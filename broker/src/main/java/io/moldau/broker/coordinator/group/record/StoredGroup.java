@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group.record;
 
+import io.moldau.protocol.message.ConsumerAssignment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,19 @@ public record StoredGroup(
 
     public StoredGroup {
         members = List.copyOf(members);
+    }
+
+    /**
+     * The record that stands for a group of the consumer protocol. Kafka 3.9 and Moldau 0.4.0 read it as an empty group,
+     * keep its offsets for the retention time from {@code nowMs}, and replace or delete it when they change the group.
+     * They store no generation 0 themselves.
+     */
+    public static StoredGroup placeholder(long nowMs) {
+        return new StoredGroup(ConsumerAssignment.PROTOCOL_TYPE, 0, null, null, nowMs, List.of());
+    }
+
+    boolean isPlaceholder() {
+        return generation == 0 && members.isEmpty();
     }
 
     public boolean isEmpty() {

@@ -26,6 +26,9 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     /** By group; no table is empty. */
     private final Map<String, OffsetTable> offsets = new HashMap<>();
 
+    /** By group; each has at least one record. */
+    private final Map<String, StoredConsumerGroup> consumerGroups = new HashMap<>();
+
     /** Offsets of open transactions. */
     private final PendingRecords<OffsetKey, OffsetCommitted> pending = new PendingRecords<>();
 
@@ -53,6 +56,12 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
             groups.put(stored.group(), stored.stored());
         } else if (record instanceof GroupTombstone tombstone) {
             groups.remove(tombstone.group());
+        } else if (record instanceof ConsumerGroupRecord consumer) {
+            StoredConsumerGroup group = consumerGroups.computeIfAbsent(record.group(), StoredConsumerGroup::new);
+            group.replay(consumer);
+            if (!group.hasRecords()) {
+                consumerGroups.remove(record.group());
+            }
         }
     }
 
@@ -108,6 +117,28 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     /** The latest generation of a group, or null if it never had one. */
     public @Nullable StoredGroup group(String group) {
         return groups.get(group);
+    }
+
+    /**
+     * The group, if it uses the consumer protocol: it has an epoch and a {@linkplain StoredGroup#placeholder
+     * placeholder}. Without either, its other records are left over from an interrupted conversion or deletion, or from
+     * before a coordinator that skips them has changed the group.
+     */
+    public @Nullable StoredConsumerGroup consumerGroup(String group) {
+        StoredConsumerGroup consumer = consumerGroups.get(group);
+        StoredGroup classic = consumer == null ? null : groups.get(group);
+        return consumer != null && consumer.hasEpoch() && classic != null && classic.isPlaceholder() ? consumer : null;
+    }
+
+    /** The groups with any record of the consumer protocol, left over or not; a sorted copy. */
+    public List<String> withConsumerRecords() {
+        return consumerGroups.keySet().stream().sorted().toList();
+    }
+
+    /** The tombstones of those records of a group. The first one ends the group; a batch may end after any of them. */
+    public List<GroupRecord> consumerTombstones(String group) {
+        StoredConsumerGroup consumer = consumerGroups.get(group);
+        return consumer == null ? List.of() : consumer.tombstones();
     }
 
     /** The committed offsets of a group; may be empty. */

@@ -112,7 +112,7 @@ class GroupRecordFormatTest {
 
     @Test
     void unknownRecordTypesAreSkipped() {
-        assertThat(read(new byte[] {0, 3, 0, 1, 'g'}, new byte[] {0, 0})).isNull();
+        assertThat(read(new byte[] {0, 11, 0, 1, 'g'}, new byte[] {0, 0})).isNull();
         assertThat(read(new byte[] {0, 15}, null)).isNull();
     }
 
