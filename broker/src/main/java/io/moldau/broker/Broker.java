@@ -86,7 +86,7 @@ public final class Broker {
         this.features = FeatureLevels.follow(
                 ports.store(), context.metadata(), context.configs().broker());
         TransactionGraph transactions = new TransactionGraph(context, partitions, control, features);
-        GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation());
+        GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation(), features);
         // The catalog lists the relations in this order.
         this.parts = new ArrayList<>(List.of(
                 security,

@@ -23,12 +23,15 @@ import io.moldau.broker.api.group.ZkOffsets;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
 import io.moldau.broker.metadata.DeletedTopics;
+import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.config.ConsumerProtocolConfig;
 import java.util.List;
 
 /** The part of a broker's graph that coordinates groups and keeps their offsets. */
@@ -39,11 +42,26 @@ final class GroupGraph implements Part {
     private final Coordinators<GroupShard> shards;
     private final List<ApiHandler<?>> handlers;
 
-    GroupGraph(BrokerContext broker, Partitions partitions, TransactionGraph transactions, AutoCreation creation) {
+    GroupGraph(
+            BrokerContext broker,
+            Partitions partitions,
+            TransactionGraph transactions,
+            AutoCreation creation,
+            FeatureLevels features) {
         BrokerPorts ports = broker.ports();
         this.broker = broker;
-        this.kind = new GroupCoordinatorKind(broker.config().groups(), ports.clock(), ports::random);
+        ConsumerProtocolConfig settings =
+                ConsumerProtocolConfig.of(broker.config().settings());
+        ConsumerPorts consumers = new ConsumerPorts(
+                broker::image,
+                broker.metadata()::topicsCreated,
+                features::inForce,
+                group -> settings,
+                broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
+                ports.jobThreads());
+        this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, ports.clock(), ports::random);
         this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());
+        features.listen(() -> shards.runOnAll(shard -> shard.consumer().tidy()));
         broker.metadata().listenToDeletions(topics -> shards.runOnAll(shard -> shard.topicsDeleted(topics)));
         new DeletedTopics(broker.id(), ports.store(), broker.loop(), ports.clock(), deleted -> {
                     kind.onDeletedTopics(deleted);
@@ -67,8 +85,8 @@ final class GroupGraph implements Part {
                 new OffsetFetchHandler(calls, zkOffsets, broker::image),
                 new OffsetDeleteHandler(calls, broker::image),
                 new DescribeGroupsHandler(calls),
-                new ConsumerGroupHeartbeatHandler(),
-                new ConsumerGroupDescribeHandler(),
+                new ConsumerGroupHeartbeatHandler(calls, consumers),
+                new ConsumerGroupDescribeHandler(calls, consumers),
                 new ListGroupsHandler(shards),
                 new DeleteGroupsHandler(calls),
                 new DescribeCoordinatorsHandler(shards));

@@ -8,6 +8,7 @@ import io.moldau.controller.store.MalformedNodeException;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class FeatureLevels {
 
     private final CompletableFuture<Void> firstReading = new CompletableFuture<>();
 
+    private final List<Runnable> listeners = new ArrayList<>();
     private long watchEpoch;
     private boolean raisedFeatureEpoch;
 
@@ -163,9 +165,13 @@ public final class FeatureLevels {
                 LOG.info("the cluster has {} {}", feature.name(), levels.get(feature));
             }
         }
+        FinalizedFeatures before = inForce;
         inForce = FinalizedFeatures.of(levels)
                 .offeringKafka4((knowsAll || inForce.offersKafka4())
                         && brokers.values().stream().allMatch(BrokerAbilities::servesKafka4));
+        if (!inForce.equals(before)) {
+            listeners.forEach(Runnable::run);
+        }
         if (inForce.hasEpochPerTransaction()) {
             mayHaveProducersOfVersion2 = true;
         }
@@ -178,6 +184,11 @@ public final class FeatureLevels {
     /** The level that the operator allows, which may be above the one in force. */
     public int allowed(Feature feature) {
         return feature.allowedBy(config.get().settings());
+    }
+
+    /** Runs a listener on the controller loop after each change of the levels in force; on that loop, at startup. */
+    public void listen(Runnable listener) {
+        listeners.add(listener);
     }
 
     /** The levels in force. */

@@ -31,6 +31,7 @@ public final class MetadataCache {
     private final List<BiConsumer<UpdateMetadataRequest, MetadataImage>> updateListeners = new ArrayList<>();
     private final ImageWaiters waiters;
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile long topicsCreated;
     private boolean expectsTopics;
     private volatile long brokerEpoch = -1;
 
@@ -54,6 +55,11 @@ public final class MetadataCache {
     /** The latest image of the cluster. Any thread. */
     public MetadataImage image() {
         return image;
+    }
+
+    /** A number that grows after the image has got a topic with a new name. Any thread. */
+    public long topicsCreated() {
+        return topicsCreated;
     }
 
     /**
@@ -175,6 +181,9 @@ public final class MetadataCache {
             MetadataImage before = image;
             MetadataImage next = complete(before.with(request), request);
             image = next;
+            if (request.topicStates().stream().anyMatch(topic -> before.topic(topic.topicName()) == null)) {
+                topicsCreated = topicsCreated + 1;
+            }
             List<String> deleted = deleted(request, before, next);
             if (!deleted.isEmpty()) {
                 deletionListeners.forEach(listener -> listener.accept(deleted));

@@ -53,6 +53,8 @@ final class ClientConnection implements ConnectionHandler {
     /** Open from {@link #onOpen} until {@link #onClosed}. */
     private @Nullable Connection connection;
 
+    private volatile boolean closed;
+
     /** Whether the connection reads frames; false while a request waits for its turn. */
     private boolean reading = true;
 
@@ -113,6 +115,11 @@ final class ClientConnection implements ConnectionHandler {
 
     boolean isBetweenBrokers() {
         return throttle.isBetweenBrokers();
+    }
+
+    /** Whether the connection has ended. Any thread. */
+    boolean isClosed() {
+        return closed;
     }
 
     /** Whether a response can still be sent. */
@@ -342,6 +349,7 @@ final class ClientConnection implements ConnectionHandler {
     @Override
     public void onClosed(@Nullable Throwable cause) {
         connection = null;
+        closed = true;
         idle.cancel();
         throttle.cancel();
         authenticator.onClosed(cause);

@@ -19,6 +19,7 @@ import io.moldau.protocol.wire.WireReader;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -310,6 +311,11 @@ public final class Request {
         } else {
             task.run();
         }
+    }
+
+    /** Tells on any thread, also after this request is answered, whether its connection has ended. */
+    public BooleanSupplier connectionEnded() {
+        return connection::isClosed;
     }
 
     /** Whether the client is still connected, as far as this broker has noticed. Any thread. */

@@ -10,6 +10,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.FakeSurroundings;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.inspect.snapshot.BrokerSnapshot;
@@ -69,8 +70,8 @@ class BrokerMetricsTest {
             fetching);
     private final PartitionFixture fixture =
             new PartitionFixture(scheduler, BROKER, 2, loop -> new LeaderFetchers(fetcherPorts, loop, 0));
-    private final GroupCoordinatorKind groupKind =
-            new GroupCoordinatorKind(CONFIG.groups(), fixture.scheduler.clock(), () -> new SplittableRandom(1));
+    private final GroupCoordinatorKind groupKind = new GroupCoordinatorKind(
+            CONFIG.groups(), new FakeSurroundings().ports(), fixture.scheduler.clock(), () -> new SplittableRandom(1));
     private final Coordinators<GroupShard> groups = new Coordinators<>(
             groupKind,
             CONFIG.coordinator(),

@@ -41,6 +41,7 @@ class KeyTableTest {
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),
                         entry("moldau.transaction.version", "unknown to Kafka"),
                         entry("moldau.group.version", "unknown to Kafka"),
+                        entry("moldau.group.consumer.disconnect.timeout.ms", "unknown to Kafka"),
                         // Kafka 3.9 ignores these with ZooKeeper.
                         entry("group.consumer.assignment.interval.ms", "unknown to Kafka"),
                         entry("group.consumer.max.assignment.interval.ms", "unknown to Kafka"),

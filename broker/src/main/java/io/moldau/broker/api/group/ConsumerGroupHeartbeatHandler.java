@@ -1,17 +1,33 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.coordinator.group.common.GroupCaller;
+import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
+import io.moldau.broker.coordinator.group.consumer.HeartbeatCall;
+import io.moldau.broker.coordinator.group.consumer.MemberClient;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
-import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
- * Refuses members with {@code group.protocol=consumer} (KIP-848), with the version and the error of Kafka 3.9 on
- * ZooKeeper.
+ * Passes the heartbeats of members with {@code group.protocol=consumer} to their coordinator (KIP-848). While the
+ * feature is off, every client gets the error of Kafka 3.9 on ZooKeeper.
  */
 public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHeartbeatRequest> {
+    private final GroupCalls calls;
+    private final ConsumerPorts consumers;
+
+    public ConsumerGroupHeartbeatHandler(GroupCalls calls, ConsumerPorts consumers) {
+        this.calls = calls;
+        this.consumers = consumers;
+    }
 
     @Override
     public ApiKey api() {
@@ -19,14 +35,49 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
     }
 
     @Override
-    public int highestVersion() {
+    public int highestBesideOlderBrokers() {
         return 0;
     }
 
     @Override
     public void handle(Request request, ConsumerGroupHeartbeatRequest message) {
-        request.respond(ConsumerGroupHeartbeatResponse.builder()
-                .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
-                .build());
+        consumers.requireOn();
+        Access access = request.access();
+        access.require(Permission.READ_GROUP, message.groupId());
+        List<String> topics = message.subscribedTopicNames();
+        if (topics != null
+                && !access.denied(Permission.DESCRIBE_TOPIC, topics, topic -> topic)
+                        .isEmpty()) {
+            throw new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        }
+        HeartbeatCall call =
+                new HeartbeatCall(message, new Client(GroupCalls.caller(request), access, request.connectionEnded()));
+        call.check(consumers.settings().apply(message.groupId()));
+        calls.call(
+                message.groupId(),
+                shard -> shard.consumer().heartbeat(call, request::respond),
+                error -> request.respond(HeartbeatCall.refusal(error, null)));
+    }
+
+    private record Client(GroupCaller caller, Access access, BooleanSupplier connectionEnded) implements MemberClient {
+        @Override
+        public boolean mayDescribe(String topic) {
+            return access.allowsQuietly(Permission.DESCRIBE_TOPIC, topic);
+        }
+
+        @Override
+        public boolean hasRightsOf(MemberClient earlier) {
+            return earlier instanceof Client client && access.decidesLike(client.access);
+        }
+
+        @Override
+        public boolean isConnected() {
+            return !connectionEnded.getAsBoolean();
+        }
+    }
+
+    @Override
+    public ApiMessage failure(ConsumerGroupHeartbeatRequest message, ApiException error) {
+        return HeartbeatCall.refusal(error.error(), error.getMessage());
     }
 }

@@ -52,7 +52,12 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         if (request.header().apiVersion() == ZOOKEEPER_VERSION) {
             commitToStore(request, message);
         } else {
-            commit(request.access(), message, GroupShard::commitOffsets, request::respond);
+            commit(
+                    request.access(),
+                    message,
+                    (shard, offsets, answer) ->
+                            shard.commitOffsets(offsets, request.header().apiVersion(), answer),
+                    request::respond);
         }
     }
 

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.Journal;
 import io.moldau.broker.coordinator.RecordFormat;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
@@ -24,6 +25,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
 
     private final RecordFormat<GroupRecord> format = new GroupRecordFormat();
     private final GroupConfig config;
+    private final ConsumerPorts consumers;
     private final Clock clock;
     private final Supplier<? extends RandomGenerator> randoms;
     private final Counters<GroupMetric> metrics = new Counters<>(GroupMetric.class);
@@ -34,7 +36,9 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
      *
      * @param randoms supplies a generator of member ids for each coordinator, on the coordinator's loop
      */
-    public GroupCoordinatorKind(GroupConfig config, Clock clock, Supplier<? extends RandomGenerator> randoms) {
+    public GroupCoordinatorKind(
+            GroupConfig config, ConsumerPorts consumers, Clock clock, Supplier<? extends RandomGenerator> randoms) {
+        this.consumers = consumers;
         this.config = config;
         this.clock = clock;
         this.randoms = randoms;
@@ -69,7 +73,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     public GroupShard begin(TopicPartition partition, StoredGroups state, Journal<GroupRecord> journal, Loop loop) {
         loop.assertOnLoop();
         GroupShard shard = new GroupShard(
-                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics));
+                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics), consumers);
         shard.begin();
         shard.onDeletedTopics(deletedAtMs);
         return shard;

@@ -7,11 +7,18 @@ import java.util.Map;
 /**
  * How many groups there are.
  *
- * @param byState groups by Kafka's names of their states
+ * @param byState classic groups by Kafka's names of their states
+ * @param consumerByState likewise those of the consumer protocol
  * @param offsets committed offsets of all groups
  */
-public record GroupCounts(Map<String, Integer> byState, int offsets) {
+public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> consumerByState, int offsets) {
 
+    /** Counts without groups of the consumer protocol. */
+    public GroupCounts(Map<String, Integer> byState, int offsets) {
+        this(byState, Map.of(), offsets);
+    }
+
+    /** The number of classic groups. */
     public int groups() {
         return byState.values().stream().mapToInt(Integer::intValue).sum();
     }
@@ -23,11 +30,13 @@ public record GroupCounts(Map<String, Integer> byState, int offsets) {
     /** The counts of several shards together. */
     public static GroupCounts sum(List<GroupCounts> shards) {
         Map<String, Integer> all = new HashMap<>();
+        Map<String, Integer> consumer = new HashMap<>();
         int offsets = 0;
         for (GroupCounts shard : shards) {
             shard.byState().forEach((state, groups) -> all.merge(state, groups, Integer::sum));
+            shard.consumerByState().forEach((state, groups) -> consumer.merge(state, groups, Integer::sum));
             offsets += shard.offsets();
         }
-        return new GroupCounts(all, offsets);
+        return new GroupCounts(all, consumer, offsets);
     }
 }

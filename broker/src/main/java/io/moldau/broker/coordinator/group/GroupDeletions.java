@@ -87,6 +87,7 @@ final class GroupDeletions {
                         offsets.keySet().forEach(partition -> records.add(new OffsetTombstone(id, topic, partition))));
         if (context.stored().group(id) != null) {
             records.add(new GroupTombstone(id));
+            records.addAll(context.stored().consumerTombstones(id));
         }
         return List.copyOf(records);
     }

@@ -7,6 +7,7 @@ import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetCommitted;
@@ -43,11 +44,13 @@ final class GroupOffsets {
 
     private final ShardContext context;
     private final Groups groups;
+    private final ConsumerGroups consumer;
 
     private final ToLongFunction<String> deletedAtMs;
 
     /** @param deletedAtMs by topic, the wall time up to which its offsets belong to a deleted topic of that name */
-    GroupOffsets(ShardContext context, Groups groups, ToLongFunction<String> deletedAtMs) {
+    GroupOffsets(ShardContext context, Groups groups, ConsumerGroups consumer, ToLongFunction<String> deletedAtMs) {
+        this.consumer = consumer;
         this.deletedAtMs = deletedAtMs;
         this.context = context;
         this.groups = groups;
@@ -60,9 +63,10 @@ final class GroupOffsets {
      */
     void commit(
             OffsetCommitRequest request,
+            int version,
             @Nullable TransactionalProducer producer,
             Consumer<OffsetCommitResponse> reply) {
-        ErrorCode refusal = check(request, producer != null);
+        ErrorCode refusal = check(request, version, producer != null);
         if (refusal != ErrorCode.NONE) {
             reply.accept(response(request, refusal));
             return;
@@ -81,20 +85,20 @@ final class GroupOffsets {
         }
     }
 
-    private ErrorCode check(OffsetCommitRequest request, boolean inTransaction) {
+    private ErrorCode check(OffsetCommitRequest request, int version, boolean inTransaction) {
         if (!GroupIds.mayHaveOffsets(request.groupId())) {
             return ErrorCode.INVALID_GROUP_ID;
         }
         Group group = groups.find(request.groupId());
         if (group != null) {
-            return group.validateCommit(request, inTransaction);
+            return group.validateCommit(request, version, inTransaction);
         }
         if (request.generationIdOrMemberEpoch() < 0) {
             return ErrorCode.NONE;
         }
-        return inTransaction || context.stored().contains(request.groupId())
+        return context.stored().contains(request.groupId())
                 ? ErrorCode.UNKNOWN_MEMBER_ID
-                : ErrorCode.ILLEGAL_GENERATION;
+                : consumer.commitToUnknownGroup(version, inTransaction);
     }
 
     /** One record per partition, with the last offset that the request has for it. */
@@ -158,6 +162,11 @@ final class GroupOffsets {
      *     (KIP-447)
      */
     void fetch(OffsetFetchRequestGroup request, boolean requireStable, Consumer<OffsetFetchResponseGroup> reply) {
+        ErrorCode refusal = consumer.validateFetch(request);
+        if (refusal != ErrorCode.NONE) {
+            reply.accept(new OffsetFetchResponseGroup(request.groupId(), List.of(), refusal.code()));
+            return;
+        }
         OffsetTable table = context.stored().offsets(request.groupId());
         List<OffsetFetchRequestTopics> requested = request.topics();
         // Reads the offsets before it waits, because the wait does not cover later records.

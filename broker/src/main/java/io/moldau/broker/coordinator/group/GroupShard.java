@@ -7,6 +7,9 @@ import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.broker.coordinator.group.common.GroupIds;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.consumer.ClassicMembers;
+import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
+import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -33,43 +36,51 @@ public final class GroupShard implements ActiveCoordinator {
     private final ShardContext context;
     private final Groups groups = new Groups();
     private final ClassicGroups classic;
+    private final ConsumerGroups consumer;
     private final GroupOffsets offsets;
     private final GroupDeletions deletions;
     private final GroupViews views;
     private final ExpirySweep sweep;
 
-    GroupShard(ShardContext context) {
+    GroupShard(ShardContext context, ConsumerPorts ports) {
         this.context = context;
         this.classic = new ClassicGroups(context, groups);
+        this.consumer = new ConsumerGroups(context, ports, groups, classic);
         OffsetExpiry expiry = new OffsetExpiry(context, groups);
         this.deletions = new GroupDeletions(context, groups, expiry);
-        this.views = new GroupViews(context, groups);
+        this.views = new GroupViews(context, groups, consumer);
         this.sweep = new ExpirySweep(context, groups, expiry);
-        this.offsets = new GroupOffsets(context, groups, sweep::deletedAtMs);
+        this.offsets = new GroupOffsets(context, groups, consumer, sweep::deletedAtMs);
     }
 
     /** Loads the groups that have members, and starts to expire offsets. */
     void begin() {
         classic.restore();
+        consumer.restore();
         sweep.start();
     }
 
-    /** Handles the requests of the members of classic groups. */
-    public ClassicGroups classic() {
-        return classic;
+    /** Handles the requests of classic members, in groups of either type. */
+    public ClassicMembers classic() {
+        return consumer.classicMembers();
+    }
+
+    /** Handles the requests of the consumer protocol (KIP-848). */
+    public ConsumerGroups consumer() {
+        return consumer;
     }
 
     /** Handles OffsetCommit, with or without a member. */
-    public void commitOffsets(OffsetCommitRequest request, Consumer<OffsetCommitResponse> reply) {
+    public void commitOffsets(OffsetCommitRequest request, int version, Consumer<OffsetCommitResponse> reply) {
         context.loop().assertOnLoop();
-        offsets.commit(request, null, reply);
+        offsets.commit(request, version, null, reply);
     }
 
     /** Commits offsets in a producer's transaction; they take effect when the transaction commits (KIP-98). */
     public void commitOffsets(
             OffsetCommitRequest request, TransactionalProducer producer, Consumer<OffsetCommitResponse> reply) {
         context.loop().assertOnLoop();
-        offsets.commit(request, producer, reply);
+        offsets.commit(request, 0, producer, reply);
     }
 
     /**
@@ -102,10 +113,10 @@ public final class GroupShard implements ActiveCoordinator {
         deletions.deleteGroup(groupId, reply);
     }
 
-    /** Describes a group, without the authorized operations. An unknown group is Dead. */
+    /** Describes a group, without the authorized operations. A group that is unknown or not classic is Dead. */
     public void describe(String groupId, Consumer<DescribedGroup> reply) {
         context.loop().assertOnLoop();
-        DescribedGroup described = views.describe(groupId);
+        DescribedGroup described = views.describeClassic(groupId);
         context.journal().awaitReplicated(error -> {
             ErrorCode clientError = GroupErrors.ofReading(error);
             reply.accept(
@@ -122,7 +133,7 @@ public final class GroupShard implements ActiveCoordinator {
      * Lists the groups of this partition. The list may contain records that are not replicated yet.
      *
      * @param states filters by Kafka's names of states, ignoring case; empty for all
-     * @param types filters by type, likewise; all groups are {@code classic}
+     * @param types filters by type, likewise
      */
     public List<ListedGroup> list(List<String> states, List<String> types) {
         context.loop().assertOnLoop();
@@ -167,6 +178,7 @@ public final class GroupShard implements ActiveCoordinator {
     public void end() {
         context.loop().assertOnLoop();
         sweep.stop();
+        consumer.stop();
         groups.end();
     }
 }

@@ -1,6 +1,15 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import org.jspecify.annotations.Nullable;
 
-/** A group at one moment, which may include records that are not replicated yet. */
-public record GroupStatus(DescribedGroup description, int generation) {}
+/**
+ * A group at one moment, which may include records that are not replicated yet.
+ *
+ * @param description with subscriptions and assignments as classic members encode them, whatever the group's type
+ * @param generation or the epoch of a group of the consumer protocol
+ * @param consumer null for a classic group
+ */
+public record GroupStatus(
+        DescribedGroup description, int generation, ConsumerGroupDescribeResponse.@Nullable DescribedGroup consumer) {}

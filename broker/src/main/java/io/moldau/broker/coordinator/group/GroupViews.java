@@ -4,7 +4,9 @@ import io.moldau.broker.coordinator.group.classic.ClassicGroups;
 import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
+import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
@@ -23,8 +25,10 @@ final class GroupViews {
 
     private final ShardContext context;
     private final Groups groups;
+    private final ConsumerGroups consumer;
 
-    GroupViews(ShardContext context, Groups groups) {
+    GroupViews(ShardContext context, Groups groups, ConsumerGroups consumer) {
+        this.consumer = consumer;
         this.context = context;
         this.groups = groups;
     }
@@ -57,7 +61,7 @@ final class GroupViews {
 
     List<GroupStatus> describeAll() {
         return ids().stream()
-                .map(id -> new GroupStatus(describe(id), generation(id)))
+                .map(id -> new GroupStatus(describe(id), generation(id), consumer.find(id)))
                 .toList();
     }
 
@@ -67,6 +71,10 @@ final class GroupViews {
             return group.epoch();
         }
         StoredGroup stored = context.stored().group(id);
+        StoredConsumerGroup empty = context.stored().consumerGroup(id);
+        if (empty != null) {
+            return empty.epoch();
+        }
         return stored == null ? 0 : stored.generation();
     }
 
@@ -82,16 +90,22 @@ final class GroupViews {
     }
 
     GroupCounts count() {
-        Map<String, Integer> byState = new HashMap<>();
+        Map<String, Integer> classic = new HashMap<>();
+        Map<String, Integer> others = new HashMap<>();
         int loaded = 0;
         for (Group group : groups.all()) {
             ListedGroup summary = group.summary();
-            byState.merge(summary.groupState(), 1, Integer::sum);
+            (summary.groupType().equals(ClassicGroups.TYPE) ? classic : others)
+                    .merge(summary.groupState(), 1, Integer::sum);
             loaded += context.stored().contains(summary.groupId()) ? 1 : 0;
         }
         // Groups that are only in the log have no members.
-        byState.merge(Group.EMPTY, context.stored().groupCount() - loaded, Integer::sum);
-        return new GroupCounts(byState, context.stored().offsetCount());
+        int empty = (int) context.stored().withConsumerRecords().stream()
+                .filter(id -> groups.find(id) == null && context.stored().consumerGroup(id) != null)
+                .count();
+        others.merge(Group.EMPTY, empty, Integer::sum);
+        classic.merge(Group.EMPTY, context.stored().groupCount() - loaded - empty, Integer::sum);
+        return new GroupCounts(classic, others, context.stored().offsetCount());
     }
 
     private static Set<String> inLowerCase(List<String> words) {
@@ -109,11 +123,18 @@ final class GroupViews {
         }
         StoredGroup stored = context.stored().group(id);
         String state = context.stored().contains(id) ? Group.EMPTY : Group.DEAD;
-        return new ListedGroup(id, stored == null ? "" : stored.protocolType(), state, ClassicGroups.TYPE);
+        String type = context.stored().consumerGroup(id) == null ? ClassicGroups.TYPE : ConsumerGroups.TYPE;
+        return new ListedGroup(id, stored == null ? "" : stored.protocolType(), state, type);
     }
 
-    /** Describes a group; an unknown group is Dead. */
-    DescribedGroup describe(String id) {
+    /** Describes a classic group; any other is Dead, as in Kafka 4. */
+    DescribedGroup describeClassic(String id) {
+        return context.stored().consumerGroup(id) == null
+                ? describe(id)
+                : DescribedGroup.builder().groupId(id).groupState(Group.DEAD).build();
+    }
+
+    private DescribedGroup describe(String id) {
         Group group = groups.find(id);
         if (group != null) {
             return group.describe();

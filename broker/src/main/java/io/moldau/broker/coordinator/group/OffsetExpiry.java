@@ -91,6 +91,7 @@ final class OffsetExpiry {
                 && !isPending
                 && countCommitted(id, offsets) == context.stored().offsets(id).size()) {
             offsets.add(new GroupTombstone(id));
+            offsets.addAll(context.stored().consumerTombstones(id));
         }
         return offsets;
     }

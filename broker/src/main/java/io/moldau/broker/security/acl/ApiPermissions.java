@@ -26,6 +26,7 @@ import static io.moldau.broker.security.acl.Permission.READ_TOPIC;
 import static io.moldau.broker.security.acl.Permission.WRITE_TOPIC;
 import static io.moldau.broker.security.acl.Permission.WRITE_TRANSACTIONAL_ID;
 
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AddOffsetsToTxnRequest;
 import io.moldau.protocol.message.ApiMessage;
@@ -118,6 +119,8 @@ public final class ApiPermissions {
                 requires(DELETE_GROUP, OffsetDeleteRequest::groupId).and(inHandler(READ_TOPIC));
             case OFFSET_FETCH -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
             case DESCRIBE_GROUPS -> inHandler(DESCRIBE_GROUP);
+            case CONSUMER_GROUP_HEARTBEAT -> inHandler(READ_GROUP, DESCRIBE_TOPIC);
+            case CONSUMER_GROUP_DESCRIBE -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
             case LIST_GROUPS -> inHandler(DESCRIBE_CLUSTER, DESCRIBE_GROUP);
             case DELETE_GROUPS -> inHandler(DELETE_GROUP);
 
@@ -191,7 +194,7 @@ public final class ApiPermissions {
             case RENEW_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN -> inHandler();
 
             // Every principal gets the same refusal.
-            case CONSUMER_GROUP_HEARTBEAT, CONSUMER_GROUP_DESCRIBE, ENVELOPE -> inHandler();
+            case ENVELOPE -> inHandler();
 
             // Clients send these before they have a principal.
             case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> inHandler();

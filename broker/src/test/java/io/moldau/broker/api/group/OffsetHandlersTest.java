@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.ProcessorTime;
 import io.moldau.broker.api.ServedHandlers;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.FakeSurroundings;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.topics.InternalTopics;
@@ -62,7 +63,11 @@ class OffsetHandlersTest {
     private final BrokerConfig config = BrokerConfig.of(Map.of("broker.id", "1"));
     private final MetadataCache metadata = new MetadataCache(broker.controllerLoop);
     private final Coordinators<GroupShard> groups = new Coordinators<>(
-            new GroupCoordinatorKind(config.groups(), broker.scheduler.clock(), () -> new SplittableRandom(1)),
+            new GroupCoordinatorKind(
+                    config.groups(),
+                    new FakeSurroundings().ports(),
+                    broker.scheduler.clock(),
+                    () -> new SplittableRandom(1)),
             config.coordinator(),
             List.of(broker.loopOf(OFFSETS)),
             broker.scheduler.clock());

@@ -85,7 +85,11 @@ class DeletedOffsetsTest {
         fixture.commitSimply(TOPIC, 1, 5);
         fixture.loop.call(fixture.shard::end);
 
-        var kind = new GroupCoordinatorKind(fixture.config, fixture.scheduler.clock(), () -> new SplittableRandom(1));
+        var kind = new GroupCoordinatorKind(
+                fixture.config,
+                new FakeSurroundings().ports(),
+                fixture.scheduler.clock(),
+                () -> new SplittableRandom(1));
         kind.onDeletedTopics(Map.of(TOPIC, deletedAtMs));
         fixture.loop.call(() -> fixture.shard =
                 kind.begin(new TopicPartition(kind.topic(), 7), fixture.state, fixture.journal, fixture.loop));

@@ -31,6 +31,7 @@ public final class GroupFixture {
 
     public final Timeline scheduler = new Timeline();
     public final SimLoop loop = scheduler.loop("groups");
+    public final FakeSurroundings cluster = new FakeSurroundings();
     public final GroupConfig config;
     private final SplittableRandom random = new SplittableRandom(1);
 
@@ -50,7 +51,7 @@ public final class GroupFixture {
     }
 
     private GroupShard begin() {
-        GroupCoordinatorKind kind = new GroupCoordinatorKind(config, scheduler.clock(), random::split);
+        GroupCoordinatorKind kind = new GroupCoordinatorKind(config, cluster.ports(), scheduler.clock(), random::split);
         Reply<GroupShard> begun = new Reply<>();
         loop.call(() -> begun.accept(kind.begin(new TopicPartition(kind.topic(), 7), state, journal, loop)));
         return begun.get();
@@ -102,8 +103,12 @@ public final class GroupFixture {
     }
 
     public Reply<OffsetCommitResponse> commit(OffsetCommitRequest request) {
+        return commit(request, 9);
+    }
+
+    public Reply<OffsetCommitResponse> commit(OffsetCommitRequest request, int version) {
         Reply<OffsetCommitResponse> reply = new Reply<>();
-        loop.call(() -> shard.commitOffsets(request, reply));
+        loop.call(() -> shard.commitOffsets(request, version, reply));
         return reply;
     }
 

@@ -5,6 +5,7 @@ import static io.moldau.broker.partition.PartitionFixture.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.FakeSurroundings;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.partition.PartitionFixture;
@@ -24,8 +25,8 @@ class SnapshotsTest {
     private static final BrokerConfig CONFIG = BrokerConfig.of(Map.of());
 
     private final PartitionFixture fixture = new PartitionFixture(2);
-    private final GroupCoordinatorKind groupKind =
-            new GroupCoordinatorKind(CONFIG.groups(), fixture.scheduler.clock(), () -> new SplittableRandom(1));
+    private final GroupCoordinatorKind groupKind = new GroupCoordinatorKind(
+            CONFIG.groups(), new FakeSurroundings().ports(), fixture.scheduler.clock(), () -> new SplittableRandom(1));
     private final Coordinators<GroupShard> groups = new Coordinators<>(
             groupKind,
             CONFIG.coordinator(),

@@ -178,7 +178,7 @@ final class ClassicGroup implements Group, Sessions.Listener {
     }
 
     @Override
-    public ErrorCode validateCommit(OffsetCommitRequest request, boolean inTransaction) {
+    public ErrorCode validateCommit(OffsetCommitRequest request, int version, boolean inTransaction) {
         return state.commit(request, inTransaction);
     }
 
@@ -212,6 +212,15 @@ final class ClassicGroup implements Group, Sessions.Listener {
         pending.clear();
         pendingSyncs.clear();
         members.all().forEach(member -> members.release(member, reason, member.id()));
+    }
+
+    /** The members as they are now. */
+    LiveGeneration live() {
+        List<LiveGeneration.LiveMember> all = members.all().stream()
+                .map(member -> new LiveGeneration.LiveMember(
+                        member.toStored(member.protocols().get(0).name(), member.assignment()), member.protocols()))
+                .toList();
+        return new LiveGeneration(generation.protocolType(), generation.number(), all);
     }
 
     /** Removes the group from memory. */

@@ -18,6 +18,7 @@ import io.moldau.protocol.message.SyncGroupRequest;
 import io.moldau.protocol.message.SyncGroupResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,16 +68,44 @@ public final class ClassicGroups {
         return group;
     }
 
+    /** The group as it is now, if it is classic and has members. */
+    public @Nullable LiveGeneration live(String id) {
+        ClassicGroup group = find(id);
+        return group == null || group.members().isEmpty() ? null : group.live();
+    }
+
+    /**
+     * Loads a generation that a group of another type has just stored.
+     *
+     * @param leaving members of it, by id with the reason; the others have to join again if there are any
+     */
+    public void resume(String id, Map<String, String> leaving) {
+        ClassicGroup group = create(id, context.stored().group(id));
+        leaving.forEach((memberId, reason) -> group.drop(group.members().get(memberId), reason));
+        if (!leaving.isEmpty()) {
+            group.state().rebalance("members were removed");
+        }
+    }
+
+    /** The error of a JoinGroup request that no group admits, or NONE. */
+    public ErrorCode check(JoinCall call) {
+        int timeoutMs = call.sessionTimeoutMs();
+        if (!GroupIds.mayHaveMembers(call.request().groupId())) {
+            return ErrorCode.INVALID_GROUP_ID;
+        }
+        return timeoutMs < context.config().minSessionTimeoutMs()
+                        || timeoutMs > context.config().maxSessionTimeoutMs()
+                ? ErrorCode.INVALID_SESSION_TIMEOUT
+                : ErrorCode.NONE;
+    }
+
     /** Handles JoinGroup; the response may take as long as a rebalance. */
     public void join(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroupResponse> reply) {
         context.loop().assertOnLoop();
         JoinCall call = new JoinCall(request, caller, reply);
-        int timeoutMs = request.sessionTimeoutMs();
-        if (!GroupIds.mayHaveMembers(request.groupId())) {
-            call.refuse(ErrorCode.INVALID_GROUP_ID);
-        } else if (timeoutMs < context.config().minSessionTimeoutMs()
-                || timeoutMs > context.config().maxSessionTimeoutMs()) {
-            call.refuse(ErrorCode.INVALID_SESSION_TIMEOUT);
+        ErrorCode error = check(call);
+        if (error != ErrorCode.NONE) {
+            call.refuse(error);
         } else if (!request.memberId().isEmpty() && find(request.groupId()) == null) {
             call.refuse(ErrorCode.UNKNOWN_MEMBER_ID);
         } else {

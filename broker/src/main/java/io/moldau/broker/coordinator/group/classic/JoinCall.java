@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reply receives the response, for the version of the request
  */
-record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroupResponse> reply) {
+public record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroupResponse> reply) {
 
     /** The first version whose clients join with a member id that they have received (KIP-394). */
     private static final int KNOWN_ID_VERSION = 4;
@@ -40,13 +40,14 @@ record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroup
     }
 
     /** How long a rebalance waits for this member. Version 0 has one timeout for both purposes. */
-    int rebalanceTimeoutMs() {
+    public int rebalanceTimeoutMs() {
         return caller.apiVersion() == 0 || request.rebalanceTimeoutMs() < 0
                 ? request.sessionTimeoutMs()
                 : request.rebalanceTimeoutMs();
     }
 
-    boolean needsKnownId() {
+    /** Whether a dynamic member has to fetch its id before it joins (KIP-394). */
+    public boolean needsKnownId() {
         return caller.apiVersion() >= KNOWN_ID_VERSION;
     }
 
@@ -54,12 +55,12 @@ record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroup
         return caller.apiVersion() >= JoinGroupResponse.SKIP_ASSIGNMENT_SINCE;
     }
 
-    void answer(JoinGroupResponse response) {
+    public void answer(JoinGroupResponse response) {
         reply.accept(response);
     }
 
     /** Answers with an error; the client keeps its member id. */
-    void refuse(ErrorCode error) {
+    public void refuse(ErrorCode error) {
         refuse(error, memberId());
     }
 
@@ -68,7 +69,7 @@ record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<JoinGroup
      *
      * @param memberId the id with which the client joins again; empty for none
      */
-    void refuse(ErrorCode error, String memberId) {
+    public void refuse(ErrorCode error, String memberId) {
         reply.accept(JoinGroupResponse.builder()
                 .errorCode(error.code())
                 .protocolName(caller.apiVersion() >= NULLABLE_PROTOCOL_VERSION ? null : "")

@@ -106,6 +106,10 @@ final class Member {
         protocols = call.protocols();
     }
 
+    List<JoinGroupRequestProtocol> protocols() {
+        return protocols;
+    }
+
     /** The names of the protocols that the member supports. */
     Set<String> protocolNames() {
         return protocols.stream().map(JoinGroupRequestProtocol::name).collect(Collectors.toSet());

@@ -23,7 +23,7 @@ public interface Group {
     /** The summary with the members. */
     DescribedGroup describe();
 
-    /** The number that grows with each rebalance: the generation of a classic group. */
+    /** The number that grows with each rebalance: the generation of a classic group, or the epoch of another. */
     int epoch();
 
     /** Whether the group has no members; it may have pending members. */
@@ -38,9 +38,10 @@ public interface Group {
     /**
      * Checks whether a client may commit offsets, and returns NONE or the error for it. May renew a member's session.
      *
+     * @param version of OffsetCommit; without meaning in a transaction
      * @param inTransaction whether the offsets belong to a transaction
      */
-    ErrorCode validateCommit(OffsetCommitRequest request, boolean inTransaction);
+    ErrorCode validateCommit(OffsetCommitRequest request, int version, boolean inTransaction);
 
     /** Writes again what the log has refused and no client will repeat. The group may then leave {@link Groups}. */
     void retryStoring();

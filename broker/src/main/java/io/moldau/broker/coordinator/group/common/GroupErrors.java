@@ -25,7 +25,8 @@ public final class GroupErrors {
         return error == ErrorCode.NONE ? error : ErrorCode.NOT_COORDINATOR;
     }
 
-    private static boolean isTooLarge(ErrorCode error) {
+    /** Whether the log has refused a batch for its size. */
+    public static boolean isTooLarge(ErrorCode error) {
         return error == ErrorCode.MESSAGE_TOO_LARGE || error == ErrorCode.RECORD_LIST_TOO_LARGE;
     }
 }

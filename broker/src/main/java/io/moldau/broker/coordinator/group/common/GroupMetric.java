@@ -6,5 +6,7 @@ public enum GroupMetric {
     OFFSETS_EXPIRED,
     /** Offsets that an administrator deleted, and those of deleted topics. */
     OFFSETS_DELETED,
-    REBALANCES_COMPLETED
+    REBALANCES_COMPLETED,
+    /** New epochs of groups of the consumer protocol. */
+    CONSUMER_REBALANCES
 }

@@ -1,0 +1,19 @@
+package io.moldau.broker.coordinator.group.classic;
+
+import io.moldau.broker.coordinator.group.record.StoredMember;
+import io.moldau.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
+import java.util.List;
+
+/**
+ * A classic group with members at one moment, also in mid-rebalance, from which a group of another type continues.
+ *
+ * @param generation the latest one that its members have been told
+ */
+public record LiveGeneration(String protocolType, int generation, List<LiveMember> members) {
+    /**
+     * A member, with the assignment of the last complete rebalance.
+     *
+     * @param protocols all that it supports, the preferred one first; not empty
+     */
+    public record LiveMember(StoredMember stored, List<JoinGroupRequestProtocol> protocols) {}
+}

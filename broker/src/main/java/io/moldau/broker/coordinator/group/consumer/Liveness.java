@@ -1,0 +1,152 @@
+package io.moldau.broker.coordinator.group.consumer;
+
+import io.moldau.broker.coordinator.group.common.ShardContext;
+import io.moldau.protocol.runtime.Loop;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When each member of a group was heard, when it is due again, and by when it must have taken a step. A heartbeat only
+ * updates numbers: the group has one timer, which looks at all members each time it fires.
+ */
+final class Liveness {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** How late a heartbeat may be before its member is thought to be in trouble. */
+    private static final int LATE_MS = 1_000;
+
+    /** How often a silent member's connection, and a removal that the log has refused, are looked at again. */
+    private static final int RECHECK_MS = 1_000;
+
+    /** How many members the loop checks per millisecond on average, at most. */
+    private static final int CHECKS_PER_MS = 100;
+
+    private static final class Session {
+        long endMs;
+        long dueMs;
+        long stepDeadlineMs = NEVER;
+        long disconnectedEndMs = NEVER;
+
+        @Nullable
+        MemberClient client;
+    }
+
+    private final ShardContext context;
+    private final Consumer<Map<String, String>> onExpired;
+    private final Map<String, Session> sessions = new HashMap<>();
+    private Loop.@Nullable Timer timer;
+    private long timerDueMs = NEVER;
+    private long nextCheckMs = Long.MIN_VALUE;
+
+    /** @param onExpired receives the reason by member id, again and again until they are {@linkplain #forget forgotten} */
+    Liveness(ShardContext context, Consumer<Map<String, String>> onExpired) {
+        this.context = context;
+        this.onExpired = onExpired;
+    }
+
+    /** Starts a member's session again. The member is here now, so it is due before all others. */
+    void renew(String memberId, int sessionTimeoutMs) {
+        Session session = sessions.computeIfAbsent(memberId, any -> new Session());
+        session.dueMs = context.nowMs();
+        session.endMs = session.dueMs + sessionTimeoutMs;
+        session.disconnectedEndMs = NEVER;
+        watch(session.endMs);
+    }
+
+    /** Notes when a member that was just renewed will send its next heartbeat. */
+    void expect(String memberId, int intervalMs) {
+        session(memberId).dueMs = context.nowMs() + intervalMs;
+    }
+
+    /** Ends the session of a member that was just renewed after this time already, if its connection is closed then. */
+    void endIfDisconnected(String memberId, MemberClient client, long timeoutMs) {
+        Session session = session(memberId);
+        session.client = client;
+        session.disconnectedEndMs = context.nowMs() + timeoutMs;
+        watch(session.disconnectedEndMs);
+    }
+
+    /** Expires a member unless it takes a step in time. An earlier deadline stands. */
+    void awaitStep(String memberId, int timeoutMs) {
+        Session session = session(memberId);
+        session.stepDeadlineMs = Math.min(session.stepDeadlineMs, context.nowMs() + Math.max(0, timeoutMs));
+        watch(session.stepDeadlineMs);
+    }
+
+    void onStep(String memberId) {
+        session(memberId).stepDeadlineMs = NEVER;
+    }
+
+    /** How soon a member will be back; very late for one that should have been here already. */
+    long dueInMs(String memberId) {
+        long dueInMs = session(memberId).dueMs - context.nowMs();
+        return dueInMs < -LATE_MS ? NEVER : Math.max(0, dueInMs);
+    }
+
+    private Session session(String memberId) {
+        return Objects.requireNonNull(sessions.get(memberId), memberId);
+    }
+
+    void forget(String memberId) {
+        sessions.remove(memberId);
+    }
+
+    private void watch(long deadlineMs) {
+        long dueMs = Math.max(deadlineMs, nextCheckMs);
+        if (dueMs >= timerDueMs) {
+            return;
+        }
+        if (timer != null) {
+            timer.cancel();
+        }
+        timerDueMs = dueMs;
+        timer = context.loop().schedule(Math.max(0, dueMs - context.nowMs()), this::check);
+    }
+
+    private void check() {
+        timer = null;
+        timerDueMs = NEVER;
+        long nowMs = context.nowMs();
+        nextCheckMs = nowMs + sessions.size() / CHECKS_PER_MS;
+        Map<String, String> expired = new TreeMap<>();
+        long nextMs = NEVER;
+        for (Map.Entry<String, Session> each : sessions.entrySet()) {
+            Session session = each.getValue();
+            String reason = expiry(session, nowMs);
+            if (reason != null) {
+                expired.put(each.getKey(), reason);
+            }
+            long deadlineMs = Math.min(session.endMs, session.stepDeadlineMs);
+            long probeMs = session.disconnectedEndMs > nowMs ? session.disconnectedEndMs : nowMs + RECHECK_MS;
+            nextMs = Math.min(nextMs, reason != null ? nowMs + RECHECK_MS : Math.min(deadlineMs, probeMs));
+        }
+        watch(nextMs);
+        if (!expired.isEmpty()) {
+            onExpired.accept(expired);
+        }
+    }
+
+    private static @Nullable String expiry(Session session, long nowMs) {
+        if (session.endMs <= nowMs) {
+            return "its session expired";
+        } else if (session.stepDeadlineMs <= nowMs) {
+            return "it did not follow its assignment within its rebalance timeout";
+        }
+        MemberClient client = session.client;
+        return session.disconnectedEndMs <= nowMs && client != null && !client.isConnected()
+                ? "its connection is closed, and it has not returned"
+                : null;
+    }
+
+    /** Cancels the timer permanently. */
+    void stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timerDueMs = Long.MIN_VALUE;
+    }
+}
