@@ -12,6 +12,7 @@ import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.controller.membership.BrokerLifecycle;
@@ -52,6 +53,7 @@ public final class Broker {
     private final SocketServer server;
     private final LiveListeners listeners;
     private final Monitoring monitoring;
+    private final TelemetryGraph telemetry;
     private final List<Part> parts;
 
     Broker(
@@ -102,6 +104,8 @@ public final class Broker {
                 groups,
                 transactions));
         quorum.ifPresent(parts::add);
+        this.telemetry = TelemetryGraph.of(context);
+        parts.add(telemetry);
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);
         kinds.forEach(kind -> replication.observe(kind::observer));
@@ -184,6 +188,11 @@ public final class Broker {
     /** This broker's metrics and state snapshots. */
     public Monitoring monitoring() {
         return monitoring;
+    }
+
+    /** The metrics that clients have pushed to this broker. */
+    public ClientMetrics clientMetrics() {
+        return telemetry.telemetry().metrics();
     }
 
     /** The state of the cluster as relations. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param networkLoops the loops on which {@code transport} puts accepted connections
  * @param partitionLoops may be the network loops themselves: then many requests need no hop
  * @param jobThreads run the steps of scans and audits at low priority, in the order of their arrival
- * @param conversionThreads convert records for consumers of formats 0 and 1
+ * @param conversionThreads convert records for consumers of formats 0 and 1, and decode the metrics of clients
  * @param readThreads load old records into the page cache, so that no loop waits for the disk
  * @param quorumThread writes the log of the quorum, and nothing else
  * @param engines starts the Raft engine of a member of the quorum

@@ -236,6 +236,7 @@ public final class BrokerHttp implements AutoCloseable {
             if (current != null) {
                 RegistryMetrics.write(current.monitoring().metrics(), out);
                 RuleMetrics.write(current.relations().rules().report(), out);
+                TelemetryMetrics.write(current.clientMetrics(), out);
                 GroupLagReader reader = lags;
                 StateMetrics.write(
                         current.id(),

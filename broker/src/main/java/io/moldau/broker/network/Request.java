@@ -155,6 +155,11 @@ public final class Request {
         connection.details().identify(Software.of(name, version));
     }
 
+    /** What the client has said about its software; on the connection's loop. */
+    public Software software() {
+        return connection.details().software();
+    }
+
     /** Counts this request against the quotas of its client. */
     public RequestQuotas quotas() {
         return quotas;

@@ -59,7 +59,7 @@ public final class Codecs implements AutoCloseable {
      * @return a new heap buffer
      * @throws InvalidBatchException if the bytes are corrupt or decompress to more than {@code maxBytes}
      */
-    ByteBuffer decompress(CompressionType type, ByteBuffer source, int at, int count, int maxBytes) {
+    public ByteBuffer decompress(CompressionType type, ByteBuffer source, int at, int count, int maxBytes) {
         int guess = (int) Math.min(maxBytes, (long) count * GUESSED_RATIO);
         GrowingBytes out = new GrowingBytes(guess, maxBytes, BatchDefect.DECOMPRESSED_TOO_LARGE);
         byte[] array;

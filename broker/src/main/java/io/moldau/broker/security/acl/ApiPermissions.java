@@ -196,6 +196,9 @@ public final class ApiPermissions {
             // Every principal gets the same refusal.
             case ENVELOPE -> inHandler();
 
+            // Any client may push what a subscription asks of it.
+            case GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY -> inHandler();
+
             // Clients send these before they have a principal.
             case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> inHandler();
             default -> null;
