@@ -31,7 +31,6 @@ import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.config.ConsumerProtocolConfig;
 import java.util.List;
 
 /** The part of a broker's graph that coordinates groups and keeps their offsets. */
@@ -50,13 +49,11 @@ final class GroupGraph implements Part {
             FeatureLevels features) {
         BrokerPorts ports = broker.ports();
         this.broker = broker;
-        ConsumerProtocolConfig settings =
-                ConsumerProtocolConfig.of(broker.config().settings());
         ConsumerPorts consumers = new ConsumerPorts(
                 broker::image,
                 broker.metadata()::topicsCreated,
                 features::inForce,
-                group -> settings,
+                broker.configs().groups()::of,
                 broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
                 ports.jobThreads());
         this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, ports.clock(), ports::random);

@@ -93,7 +93,9 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
                 .assignorName(group.assignorName())
                 .members(group.members())
                 .authorizedOperations(
-                        withOperations ? access.operations(ResourceType.GROUP, group.groupId()) : Access.NOT_REQUESTED)
+                        withOperations
+                                ? access.allOperations(ResourceType.GROUP, group.groupId())
+                                : Access.NOT_REQUESTED)
                 .build();
     }
 
