@@ -73,7 +73,7 @@ public final class StoreTree {
     /** What of a tree outlives its store: no ephemeral nodes, notifications, or state of a migration. A new map. */
     public static NavigableMap<String, StoredNode> portable(Map<String, StoredNode> tree) {
         NavigableMap<String, StoredNode> kept = new TreeMap<>(tree);
-        kept.remove(StorePaths.MIGRATION);
+        kept.keySet().removeIf(path -> (path + "/").startsWith(StorePaths.MIGRATION + "/"));
         kept.entrySet()
                 .removeIf(node ->
                         node.getValue().ephemeralOwner() != 0 || NOTIFICATIONS.contains(parentOf(node.getKey())));

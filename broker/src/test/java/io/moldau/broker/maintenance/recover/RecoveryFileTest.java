@@ -90,4 +90,13 @@ class RecoveryFileTest {
 
         assertThat(RecoveryFile.treeOf(RecoveryFile.backupOf(tree, 0))).containsOnlyKeys(StorePaths.CONFIG_CHANGES);
     }
+
+    /** A restore would give such a node an empty parent, with which no broker starts. */
+    @Test
+    void aBackupLeavesOutTheNodesBelowThatOfAMigration() {
+        StoredNode empty = StoreTree.node(StoreOp.NO_DATA, 0);
+        Map<String, StoredNode> tree = Map.of(StorePaths.MIGRATION, empty, StorePaths.MIGRATION + "/czxid", empty);
+
+        assertThat(RecoveryFile.treeOf(RecoveryFile.backupOf(tree, 0))).isEmpty();
+    }
 }
