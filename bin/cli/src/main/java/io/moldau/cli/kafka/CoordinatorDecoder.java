@@ -5,6 +5,18 @@ import io.moldau.broker.coordinator.txn.TransactionMetadata;
 import io.moldau.broker.coordinator.txn.TransactionRecord;
 import io.moldau.broker.coordinator.txn.TransactionRecordFormat;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.message.ConsumerGroupCurrentMemberAssignmentKey;
+import io.moldau.protocol.message.ConsumerGroupCurrentMemberAssignmentValue;
+import io.moldau.protocol.message.ConsumerGroupMemberMetadataKey;
+import io.moldau.protocol.message.ConsumerGroupMemberMetadataValue;
+import io.moldau.protocol.message.ConsumerGroupMetadataKey;
+import io.moldau.protocol.message.ConsumerGroupMetadataValue;
+import io.moldau.protocol.message.ConsumerGroupRegularExpressionKey;
+import io.moldau.protocol.message.ConsumerGroupRegularExpressionValue;
+import io.moldau.protocol.message.ConsumerGroupTargetAssignmentMemberKey;
+import io.moldau.protocol.message.ConsumerGroupTargetAssignmentMemberValue;
+import io.moldau.protocol.message.ConsumerGroupTargetAssignmentMetadataKey;
+import io.moldau.protocol.message.ConsumerGroupTargetAssignmentMetadataValue;
 import io.moldau.protocol.message.ConsumerProtocolAssignment;
 import io.moldau.protocol.message.ConsumerProtocolSubscription;
 import io.moldau.protocol.message.GroupMetadataKey;
@@ -12,7 +24,9 @@ import io.moldau.protocol.message.GroupMetadataValue;
 import io.moldau.protocol.message.GroupMetadataValue.MemberMetadata;
 import io.moldau.protocol.message.OffsetCommitKey;
 import io.moldau.protocol.message.OffsetCommitValue;
+import io.moldau.protocol.wire.Uuid;
 import io.moldau.report.Json;
+import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,6 +44,26 @@ final class CoordinatorDecoder {
     private static final String CONSUMER = "consumer";
     private static final int GROUP_KEY = 2;
     private static final TransactionRecordFormat TRANSACTIONS = new TransactionRecordFormat();
+
+    private record Schemas(Versioned.Reader<?> key, Versioned.Reader<?> value) {}
+
+    /** The records of the consumer protocol (KIP-848), by type. */
+    private static final Map<Integer, Schemas> CONSUMER_GROUP = Map.of(
+            3, new Schemas(ConsumerGroupMetadataKey::read, ConsumerGroupMetadataValue::read),
+            5, new Schemas(ConsumerGroupMemberMetadataKey::read, ConsumerGroupMemberMetadataValue::read),
+            6,
+                    new Schemas(
+                            ConsumerGroupTargetAssignmentMetadataKey::read,
+                            ConsumerGroupTargetAssignmentMetadataValue::read),
+            7,
+                    new Schemas(
+                            ConsumerGroupTargetAssignmentMemberKey::read,
+                            ConsumerGroupTargetAssignmentMemberValue::read),
+            8,
+                    new Schemas(
+                            ConsumerGroupCurrentMemberAssignmentKey::read,
+                            ConsumerGroupCurrentMemberAssignmentValue::read),
+            16, new Schemas(ConsumerGroupRegularExpressionKey::read, ConsumerGroupRegularExpressionValue::read));
 
     /** A decoded record; a null field is not printed. */
     record Decoded(@Nullable String key, @Nullable String payload) {}
@@ -61,8 +95,8 @@ final class CoordinatorDecoder {
     static Decoded group(long offset, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
         return tryDecode(offset, key, keyBytes -> {
             int type = Versioned.version(keyBytes);
-            if (type > GROUP_KEY) { // of the groups of KIP-848
-                return new Decoded("Unknown record type " + type + " at offset " + offset + ", skipping.", null);
+            if (type > GROUP_KEY) {
+                return consumerGroup(offset, type, keyBytes, value);
             }
             Map<String, Object> data = new LinkedHashMap<>();
             if (type == GROUP_KEY) {
@@ -84,6 +118,43 @@ final class CoordinatorDecoder {
                     : offset(Versioned.read(value, OffsetCommitValue::read), version);
             return new Decoded(document("type", type, data), document("version", version, content));
         });
+    }
+
+    private static Decoded consumerGroup(long offset, int type, ByteBuffer key, @Nullable ByteBuffer value) {
+        Schemas schemas = CONSUMER_GROUP.get(type);
+        if (schemas == null) {
+            return new Decoded("Unknown record type " + type + " at offset " + offset + ", skipping.", null);
+        }
+        return new Decoded(
+                document("type", type, fields(Versioned.read(key, schemas.key()))),
+                value == null
+                        ? TOMBSTONE
+                        : document(
+                                "version", Versioned.version(value), fields(Versioned.read(value, schemas.value()))));
+    }
+
+    /** The components of a message have the names of its schema's fields, which Kafka prints. */
+    private static Map<String, @Nullable Object> fields(Object message) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        for (RecordComponent field : message.getClass().getRecordComponents()) {
+            try {
+                fields.put(field.getName(), plain(field.getAccessor().invoke(message)));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("the components of a message are public", e);
+            }
+        }
+        return fields;
+    }
+
+    private static @Nullable Object plain(@Nullable Object value) {
+        if (value instanceof List<?> list) {
+            return list.stream().map(CoordinatorDecoder::plain).toList();
+        } else if (value instanceof byte[] bytes) {
+            return base64(bytes);
+        } else if (value instanceof Uuid id) {
+            return id.toString();
+        }
+        return value instanceof Record ? fields(value) : value;
     }
 
     private static Decoded tryDecode(long offset, @Nullable ByteBuffer key, Function<ByteBuffer, Decoded> decoder) {
