@@ -152,7 +152,7 @@ public final class ClassicMembers {
         }
         SyncGroupResponse response;
         try {
-            response = sync(group, request);
+            response = sync(group, request, caller.apiVersion());
         } catch (ApiException e) {
             reply.accept(refusal(e.error()));
             return;
@@ -160,13 +160,16 @@ public final class ClassicMembers {
         group.log().whenReplicated(error -> reply.accept(error == ErrorCode.NONE ? response : refusal(error)));
     }
 
-    private static SyncGroupResponse sync(ConsumerGroup group, SyncGroupRequest request) {
+    private static SyncGroupResponse sync(ConsumerGroup group, SyncGroupRequest request, int version) {
         String memberId = request.memberId();
         ClassicMemberMetadata own = check(group, memberId, request.groupInstanceId(), request.generationId());
         String type = request.protocolType();
         String name = request.protocolName();
-        if ((type != null && !type.equals(ConsumerAssignment.PROTOCOL_TYPE))
-                || (name != null && !name.equals(own.supportedProtocols().get(0).name()))) {
+        boolean matches = type == null || name == null
+                ? version < SyncGroupRequest.PROTOCOL_NAME_SINCE
+                : type.equals(ConsumerAssignment.PROTOCOL_TYPE)
+                        && name.equals(own.supportedProtocols().get(0).name());
+        if (!matches) {
             throw new ApiException(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         }
         MemberAssignment held = group.stored().assignment(memberId);
