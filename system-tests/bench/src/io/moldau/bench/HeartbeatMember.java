@@ -95,6 +95,11 @@ final class HeartbeatMember implements RpcCallback<ConsumerGroupHeartbeatRespons
         return sentNs;
     }
 
+    /** Whether it has the response to a heartbeat that it sent after this moment. */
+    boolean wasAnswered(long sinceNs) {
+        return !isWaiting && sentNs > sinceNs;
+    }
+
     /** Sends at a fixed interval, or with 0 at the broker's again; either way from a random moment in it. */
     void pace(int millis) {
         fixedIntervalMs = millis;
@@ -108,9 +113,16 @@ final class HeartbeatMember implements RpcCallback<ConsumerGroupHeartbeatRespons
         send(request().memberEpoch(-1));
     }
 
-    /** As when its process is killed: the connection closes. */
     void crash() {
+        hang();
+        disconnect();
+    }
+
+    void hang() {
         end(false);
+    }
+
+    void disconnect() {
         channel.close();
     }
 

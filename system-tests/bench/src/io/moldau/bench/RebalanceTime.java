@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures one large group of the consumer protocol on one broker: the time to a settled assignment after all members
- * join, after a crash, a leave and a join; the time from a partition's release to its next owner; and the broker's
+ * join, after one joins, leaves, crashes or hangs; the time from a partition's release to its next owner; and the broker's
  * processor time for a heartbeat, which includes what the broker uses when it is idle. One line per figure, as "median (min-max)", and at last Moldau's share of Kafka's.
  */
 final class RebalanceTime {
@@ -44,13 +44,14 @@ final class RebalanceTime {
     private static final int PARTITIONS_EACH = Integer.getInteger("moldau.partitions", 10_000) / TOPICS;
     private static final int STARTS = Integer.getInteger("moldau.starts", 1);
     private static final int CRASHES = Integer.getInteger("moldau.crashes", 3);
-    private static final int LEAVES = Integer.getInteger("moldau.leaves", 3);
+    private static final int HANGS = Integer.getInteger("moldau.hangs", 1);
+    private static final int ROUNDS = Integer.getInteger("moldau.rounds", 2);
     private static final int SESSION_MS = Integer.getInteger("moldau.session.ms", 45_000);
     private static final int INTERVAL_MS = Integer.getInteger("moldau.interval.ms", 5_000);
     private static final int FIXED_RATE = Integer.getInteger("moldau.heartbeats.per.second", 5_000);
     private static final @Nullable String ASSIGNOR = System.getProperty("moldau.assignor");
 
-    /** The part of a crashed member's session in which nothing changes, and processor time is measured. */
+    /** The part of a hanging member's session in which nothing changes, and processor time is measured. */
     private static final int WINDOW_MS = SESSION_MS - 2 * INTERVAL_MS;
 
     private static final int IDLE_MS = INTERVAL_MS;
@@ -71,6 +72,7 @@ final class RebalanceTime {
     private final List<HeartbeatMember> members = new ArrayList<>();
 
     private int pauses;
+    private long settledNs;
 
     private RebalanceTime(ThreeBrokers broker, Loop loop, Transport transport, CompletableFuture<Long> failure) {
         this.broker = broker;
@@ -124,7 +126,7 @@ final class RebalanceTime {
         }
     }
 
-    /** Creates the topics, waits until all partitions and coordinators serve, and measures the idle broker. */
+    /** Creates the topics, waits until all partitions and coordinators serve, and lets the broker come to rest. */
     private void prepare() throws Exception {
         try (Admin admin = Admin.create(Map.of(
                 "bootstrap.servers", broker.bootstrap(),
@@ -139,9 +141,7 @@ final class RebalanceTime {
                 admin.listConsumerGroupOffsets("group-" + start).all().get();
             }
         }
-        double before = cpuSeconds();
         Thread.sleep(IDLE_MS);
-        note("idle_cpu_ms_per_s", (cpuSeconds() - before) * 1e6 / IDLE_MS);
     }
 
     private void run() throws Exception {
@@ -149,16 +149,24 @@ final class RebalanceTime {
         for (int start = 1; start < STARTS; start++) {
             group = start(start);
         }
+        for (int hang = 0; hang < HANGS; hang++) {
+            hang(group);
+            join(group);
+        }
+        // From even shares and back to them, in both directions: the members that a change concerns differ.
+        for (int round = 0; round < ROUNDS; round++) {
+            join(group);
+            leave(group);
+            leave(group);
+            join(group);
+        }
         for (int crash = 0; crash < CRASHES; crash++) {
-            crash(group, crash == 0);
-            join(group);
+            crash(group);
         }
-        for (int leave = 0; leave < LEAVES; leave++) {
-            pause();
-            settle("leave", begin(group, () -> anyMember().leave()));
-            join(group);
-        }
-        onLoop(this::crashAll);
+        onLoop(() -> members.forEach(HeartbeatMember::hang));
+        double before = cpuSeconds();
+        Thread.sleep(IDLE_MS);
+        note("idle_cpu_ms_per_s", (cpuSeconds() - before) * 1e6 / IDLE_MS);
     }
 
     /** All members of a new group join at once. */
@@ -176,29 +184,45 @@ final class RebalanceTime {
         settle("join", begin(group, () -> add(group)));
     }
 
-    /** The wait for the end of the session serves to measure heartbeats: in the first, at the fixed rate. */
-    private void crash(HeartbeatMember.Group group, boolean atFixedRate) throws Exception {
-        awaitFullIntervals();
-        AtomicLong sessionEndNs = new AtomicLong();
-        Change change = begin(group, () -> {
-            HeartbeatMember member = anyMember();
-            sessionEndNs.set(member.sentNs() + SESSION_MS * 1_000_000L);
-            member.crash();
-        });
-        if (atFixedRate) {
-            onLoop(() -> members.forEach(member -> member.pace(Math.max(1, MEMBERS * 1_000 / FIXED_RATE))));
-            Thread.sleep(WINDOW_MS * 2L / 3); // for the compiler
-            measureHeartbeats("fixed_rate", WINDOW_MS / 3);
-            onLoop(() -> members.forEach(member -> member.pace(0)));
-        } else {
-            measureHeartbeats("steady", WINDOW_MS);
-        }
+    private void leave(HeartbeatMember.Group group) throws Exception {
+        pause();
+        settle("leave", begin(group, () -> anyMember().leave()));
+    }
+
+    /** A killed process: its connection closes. */
+    private void crash(HeartbeatMember.Group group) throws Exception {
+        awaitSteadyIntervals();
+        HeartbeatMember member =
+                CompletableFuture.supplyAsync(this::anyMember, loop).join();
+        settle("crash", begin(group, member::crash));
+        noteSessionEnd(member);
+    }
+
+    /** A lost machine: its connection stays. The wait for the end of its session serves to measure heartbeats. */
+    private void hang(HeartbeatMember.Group group) throws Exception {
+        awaitSteadyIntervals();
+        HeartbeatMember member =
+                CompletableFuture.supplyAsync(this::anyMember, loop).join();
+        Change change = begin(group, member::hang);
+        onLoop(() -> members.forEach(each -> each.pace(Math.max(1, MEMBERS * 1_000 / FIXED_RATE))));
+        Thread.sleep(WINDOW_MS * 2L / 5); // for the compiler
+        measureHeartbeats("fixed_rate", WINDOW_MS / 5);
+        onLoop(() -> members.forEach(each -> each.pace(0)));
+        measureHeartbeats("steady", WINDOW_MS * 2 / 5);
         if (change.settled().isDone()) {
             throw new IllegalStateException("the group changed while its heartbeats were measured");
         }
-        TimeUnit.NANOSECONDS.sleep(sessionEndNs.get() - System.nanoTime());
-        var expiry = new Change(group, sessionEndNs.get(), heartbeats.get(), change.settled());
-        note("crash_settled_ms", (settle("session_end", expiry) - change.beganNs()) / 1e6);
+        awaitSettled("hang", change);
+        noteSessionEnd(member);
+        onLoop(member::disconnect);
+    }
+
+    /** No figure if the broker has not waited for the end of the session. */
+    private void noteSessionEnd(HeartbeatMember member) {
+        double millis = (settledNs - member.sentNs()) / 1e6 - SESSION_MS;
+        if (millis > 0) {
+            note("session_end_settled_ms", millis);
+        }
     }
 
     private void measureHeartbeats(String name, int millis) throws Exception {
@@ -218,19 +242,19 @@ final class RebalanceTime {
      * changes evenly over their interval, and are the same for each broker.
      */
     private void pause() throws Exception {
-        awaitFullIntervals();
+        awaitSteadyIntervals();
         Thread.sleep((long) (++pauses * GOLDEN_RATIO % 1 * INTERVAL_MS));
     }
 
     /** No change profits from the short intervals of the one before. */
-    private void awaitFullIntervals() {
-        Awaitility.await("the full interval for all members")
+    private void awaitSteadyIntervals() {
+        long sinceNs = settledNs;
+        Supplier<Boolean> areSteady = () ->
+                members.stream().allMatch(member -> member.intervalMs() >= INTERVAL_MS || member.wasAnswered(sinceNs));
+        Awaitility.await("the intervals of a settled group")
                 .atMost(Limits.HANG)
                 .until(() -> failure.isDone()
-                        || CompletableFuture.supplyAsync(
-                                        () -> members.stream().allMatch(member -> member.intervalMs() >= INTERVAL_MS),
-                                        loop)
-                                .join());
+                        || CompletableFuture.supplyAsync(areSteady, loop).join());
     }
 
     private record Change(
@@ -240,23 +264,27 @@ final class RebalanceTime {
         Supplier<Change> task = () -> {
             var change = new Change(
                     group, System.nanoTime(), heartbeats.get(), group.owners().nextSettled());
+            group.owners().takeHandOversMs();
             cause.run();
             return change;
         };
         return CompletableFuture.supplyAsync(task, loop).join();
     }
 
-    /** Waits for the end of a change, notes its figures, and returns the moment. */
-    private long settle(String name, Change change) throws Exception {
-        long settledNs =
-                failure.applyToEither(change.settled(), nanos -> nanos).get(Limits.HANG_MS, TimeUnit.MILLISECONDS);
-        double millis = (settledNs - change.beganNs()) / 1e6;
-        note(name + "_settled_ms", millis);
+    private void settle(String name, Change change) throws Exception {
+        double millis = awaitSettled(name, change);
         note(name + "_heartbeats_per_s", (heartbeats.get() - change.heartbeatsBefore()) * 1e3 / millis);
         CompletableFuture.supplyAsync(change.group().owners()::takeHandOversMs, loop)
                 .join()
                 .forEach(each -> note(name + "_release_to_owner_ms", each));
-        return settledNs;
+    }
+
+    /** Notes and returns how many milliseconds the change takes. */
+    private double awaitSettled(String name, Change change) throws Exception {
+        settledNs = failure.applyToEither(change.settled(), nanos -> nanos).get(Limits.HANG_MS, TimeUnit.MILLISECONDS);
+        double millis = (settledNs - change.beganNs()) / 1e6;
+        note(name + "_settled_ms", millis);
+        return millis;
     }
 
     private void add(HeartbeatMember.Group group) {
