@@ -8,7 +8,9 @@ import io.moldau.broker.partition.PartitionShard;
 import io.moldau.controller.store.ControllerEpochNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
+import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.moldau.sim.client.Consumption;
+import io.moldau.sim.client.SimCommitter;
 import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.plant.AssignsTwice;
 import io.moldau.sim.plant.MisstatesPartitions;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class BrokenInvariantsTest {
     private static final int NAMED_WITHIN_MS = 5_000;
+    private static final int REBALANCE_TIMEOUT_MS = 10_000;
 
     // A sample has just ended, which is the worst moment for a violation to begin.
     private final RuledCluster cluster = new RuledCluster();
@@ -103,6 +107,50 @@ class BrokenInvariantsTest {
         world.member("shop", ORDERS.topic(), consumption);
         world.member("shop", ORDERS.topic(), consumption);
         assertNamed("one_owner_per_partition group_id=shop topic=orders");
+    }
+
+    @Test
+    void aMemberThatKeepsItsPartitionsWhileTheLogRefusesItsRemoval() {
+        SimCommitter opener = world.committer("shop", ORDERS);
+        world.runUntil(() -> opener.acknowledged() > 0, LIMIT_MS, "a coordinator");
+        opener.finish();
+        heartbeat("slow", 0);
+        heartbeat("next", 0);
+        // Now it hears that it has to release a partition.
+        heartbeat("slow", 2);
+        world.operator().configure("__consumer_offsets", "max.message.bytes", "1");
+
+        world.runFor(REBALANCE_TIMEOUT_MS - 4_000);
+        assertThat(RuledCluster.violations(world)).noneMatch(each -> each.startsWith("reconciliation"));
+        world.runFor(4_000);
+        assertNamed("reconciliation_within_timeout group_id=shop member_id=slow");
+
+        world.operator().configure("__consumer_offsets", "max.message.bytes", null);
+        world.runUntil(
+                () -> RuledCluster.violations(world).stream().noneMatch(each -> each.startsWith("reconciliation")),
+                NAMED_WITHIN_MS,
+                "the removal");
+    }
+
+    private void heartbeat(String member, int epoch) {
+        int coordinator = IntStream.rangeClosed(1, 3)
+                .filter(id -> world.isLatestCoordinator(id, "shop"))
+                .findAny()
+                .orElseThrow();
+        world.operator()
+                .heartbeat(
+                        coordinator,
+                        ConsumerGroupHeartbeatRequest.builder()
+                                .groupId("shop")
+                                .memberId(member)
+                                .memberEpoch(epoch)
+                                .rebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
+                                .subscribedTopicNames(List.of(ORDERS.topic()))
+                                .topicPartitions(epoch == 0 ? List.of() : null)
+                                .build());
+        world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
+        // A coordinator may wait for more changes before it computes targets.
+        world.runFor(1_000);
     }
 
     @Test

@@ -29,6 +29,8 @@ final class RuledCluster {
                 Map.of(
                         "moldau.rules.interval.ms",
                         "2000",
+                        "moldau.group.version",
+                        "1",
                         "moldau.rules.max.rows",
                         "1000",
                         "replica.lag.time.max.ms",

@@ -3,6 +3,7 @@ package io.moldau.broker.metrics;
 import io.moldau.broker.coordinator.CoordinatorStatus;
 import io.moldau.broker.coordinator.Recovery;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupCounts;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.txn.TransactionCoordinatorKind;
 import io.moldau.broker.coordinator.txn.TransactionMarkerSender;
@@ -11,6 +12,7 @@ import io.moldau.protocol.metrics.Attributes;
 import io.moldau.protocol.metrics.Counters;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
 
 /** The metrics of each kind of coordinator. */
@@ -25,24 +27,41 @@ public record CoordinatorMetrics(MetricTable table) {
         for (String state : List.of("PreparingRebalance", "CompletingRebalance", "Stable", "Empty", "Dead")) {
             groups.gauge("NumGroups" + state, () -> table.snapshot().groups().inState(state));
         }
-        table.server("group-coordinator-metrics")
-                .attributes(loading(GroupCoordinatorKind.TOPIC)
-                        .rate(
-                                "offset-commit-count",
-                                "offset-commit-rate",
-                                () -> counts.get(GroupMetric.OFFSETS_COMMITTED))
-                        .rate(
-                                "offset-expiration-count",
-                                "offset-expiration-rate",
-                                () -> counts.get(GroupMetric.OFFSETS_EXPIRED))
-                        .rate(
-                                "offset-deletion-count",
-                                "offset-deletion-rate",
-                                () -> counts.get(GroupMetric.OFFSETS_DELETED))
-                        .rate(
-                                "group-completed-rebalance-count",
-                                "group-completed-rebalance-rate",
-                                () -> counts.get(GroupMetric.REBALANCES_COMPLETED)));
+        MetricGroup coordinator = table.server("group-coordinator-metrics");
+        count(coordinator, "group-count", GroupCounts::groups, "protocol", "classic");
+        count(coordinator, "group-count", GroupCounts::consumerGroups, "protocol", "consumer");
+        for (String state : List.of("Empty", "Assigning", "Reconciling", "Stable", "Dead")) {
+            count(
+                    coordinator,
+                    "consumer-group-count",
+                    all -> all.consumerByState().getOrDefault(state, 0),
+                    "state",
+                    state);
+        }
+        coordinator.attributes(loading(GroupCoordinatorKind.TOPIC)
+                .rate("offset-commit-count", "offset-commit-rate", () -> counts.get(GroupMetric.OFFSETS_COMMITTED))
+                .rate(
+                        "offset-expiration-count",
+                        "offset-expiration-rate",
+                        () -> counts.get(GroupMetric.OFFSETS_EXPIRED))
+                .rate("offset-deletion-count", "offset-deletion-rate", () -> counts.get(GroupMetric.OFFSETS_DELETED))
+                .rate(
+                        "group-completed-rebalance-count",
+                        "group-completed-rebalance-rate",
+                        () -> counts.get(GroupMetric.REBALANCES_COMPLETED))
+                .rate(
+                        "consumer-group-rebalance-count",
+                        "consumer-group-rebalance-rate",
+                        () -> counts.get(GroupMetric.CONSUMER_REBALANCES)));
+    }
+
+    private void count(MetricGroup type, String attribute, ToLongFunction<GroupCounts> count, String... tags) {
+        type.attributes(
+                new Attributes(table.clock())
+                        .value(
+                                attribute,
+                                () -> count.applyAsLong(table.snapshot().groups())),
+                tags);
     }
 
     /** Adds the metrics of transactions, whose timeout is at most {@code maxTimeoutMs}. */

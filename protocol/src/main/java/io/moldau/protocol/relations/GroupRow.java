@@ -10,14 +10,29 @@ public record GroupRow(
         String protocolType,
         @Nullable String protocol,
         int generation,
-        int members) {
+        int members,
+        @Nullable Integer targetEpoch) {
     public static final View<GroupRow> VIEW = View.<GroupRow>named(
                     "groups", "A group that has members or committed offsets")
             .text("group_id", "The name of the group", GroupRow::group)
             .integer("broker", "Its coordinator", GroupRow::coordinator)
-            .text("state", "Empty, PreparingRebalance, CompletingRebalance or Stable", GroupRow::state)
+            .text(
+                    "state",
+                    "Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling or Stable",
+                    GroupRow::state)
             .text("protocol_type", "The kind of its members, such as consumer or connect", GroupRow::protocolType)
-            .text("protocol", "The assignor of a stable group", GroupRow::protocol)
-            .integer("generation", "Grows with each completed rebalance", GroupRow::generation)
-            .integer("members", "How many members it has", GroupRow::members);
+            .text("protocol", "The assignor; of a classic group only while it is stable", GroupRow::protocol)
+            .integer(
+                    "generation",
+                    "Grows with each rebalance; the epoch of a group of the type consumer",
+                    GroupRow::generation)
+            .integer("members", "How many members it has", GroupRow::members)
+            .text(
+                    "type",
+                    "classic, or consumer for the protocol of KIP-848",
+                    row -> row.targetEpoch == null ? "classic" : "consumer")
+            .integer(
+                    "target_epoch",
+                    "The epoch for which the targets are computed; null in a classic group",
+                    GroupRow::targetEpoch);
 }

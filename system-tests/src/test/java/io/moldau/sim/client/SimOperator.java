@@ -10,6 +10,8 @@ import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.Reassignabl
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import io.moldau.protocol.message.AlterPartitionReassignmentsResponse;
 import io.moldau.protocol.message.ApiMessage;
+import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.CreateTopicsRequest;
 import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
@@ -211,6 +213,13 @@ public final class SimOperator {
                                 .partitionResult()
                                 .get(0)
                                 .errorCode())));
+    }
+
+    /** Sends one heartbeat for a member that does nothing else. */
+    public void heartbeat(int coordinator, ConsumerGroupHeartbeatRequest request) {
+        add(() -> client.send(
+                coordinator,
+                call(request, ConsumerGroupHeartbeatResponse.class, ConsumerGroupHeartbeatResponse::errorCode)));
     }
 
     private static int errorOf(AlterPartitionReassignmentsResponse answer) {

@@ -151,6 +151,8 @@ final class CoordinatorDecoder {
             return list.stream().map(CoordinatorDecoder::plain).toList();
         } else if (value instanceof byte[] bytes) {
             return base64(bytes);
+        } else if (value instanceof Byte number) {
+            return number.intValue();
         } else if (value instanceof Uuid id) {
             return id.toString();
         }

@@ -23,6 +23,11 @@ public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> con
         return byState.values().stream().mapToInt(Integer::intValue).sum();
     }
 
+    /** The number of groups of the consumer protocol. */
+    public int consumerGroups() {
+        return consumerByState.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     public int inState(String state) {
         return byState.getOrDefault(state, 0);
     }

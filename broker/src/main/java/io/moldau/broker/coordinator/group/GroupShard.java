@@ -146,6 +146,12 @@ public final class GroupShard implements ActiveCoordinator {
         return views.describeAll();
     }
 
+    /** The members of this partition's groups whose rebalance timeout runs. */
+    public List<AwaitedMember> awaitedMembers() {
+        context.loop().assertOnLoop();
+        return views.awaitedMembers();
+    }
+
     /** The committed offsets of every group of this partition. */
     public List<GroupOffset> allOffsets() {
         context.loop().assertOnLoop();

@@ -65,6 +65,16 @@ final class GroupViews {
                 .toList();
     }
 
+    List<AwaitedMember> awaitedMembers() {
+        List<AwaitedMember> all = new ArrayList<>();
+        for (Group group : groups.all()) {
+            group.awaitedMembers()
+                    .forEach((member, leftMs) ->
+                            all.add(new AwaitedMember(group.summary().groupId(), member, leftMs)));
+        }
+        return all;
+    }
+
     private int generation(String id) {
         Group group = groups.find(id);
         if (group != null) {

@@ -1,7 +1,10 @@
 package io.moldau.broker.inspect.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import io.moldau.broker.coordinator.ActiveCoordinator;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.AwaitedMember;
 import io.moldau.broker.coordinator.group.GroupOffset;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.GroupStatus;
@@ -15,6 +18,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ConsumerAssignment;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
+import io.moldau.protocol.message.DescribedMembers;
 import io.moldau.protocol.relations.GroupRow;
 import io.moldau.protocol.relations.MemberRow;
 import io.moldau.protocol.relations.View;
@@ -32,11 +36,17 @@ import java.util.stream.Stream;
 public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     private record AssignmentRow(MemberRow member, int generation, TopicPartition partition) {}
 
+    private record SubscriptionRow(MemberRow member, String topic) {}
+
     public List<Source<?>> ofGroups(Coordinators<GroupShard> groups) {
         return List.of(
                 described(groups, GroupRow.VIEW, group -> Stream.of(row(group))),
                 described(groups, MemberRow.VIEW, CoordinatorRelations::membersOf),
                 described(groups, assignments(), CoordinatorRelations::assignmentsOf),
+                described(groups, targets(), CoordinatorRelations::targetsOf),
+                described(groups, subscriptions(), CoordinatorRelations::subscriptionsOf),
+                // The rules sample it, and need no second description of all groups for that.
+                new Source<>(awaitedMembers(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::awaitedMembers)),
                 new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)));
     }
 
@@ -77,6 +87,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
 
     private GroupRow row(GroupStatus status) {
         DescribedGroup group = status.description();
+        var consumer = status.consumer();
         return new GroupRow(
                 group.groupId(),
                 brokerId,
@@ -84,11 +95,24 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 group.protocolType(),
                 group.protocolData().isEmpty() ? null : group.protocolData(),
                 status.generation(),
-                group.members().size());
+                group.members().size(),
+                consumer == null ? null : Integer.valueOf(consumer.assignmentEpoch()));
     }
 
     private static Stream<MemberRow> membersOf(GroupStatus status) {
         DescribedGroup group = status.description();
+        var consumer = status.consumer();
+        if (consumer != null) {
+            return consumer.members().stream()
+                    .map(member -> new MemberRow(
+                            group.groupId(),
+                            member.memberId(),
+                            member.instanceId(),
+                            member.clientId(),
+                            member.clientHost(),
+                            DescribedMembers.partitions(member.assignment()),
+                            DescribedMembers.status(member, consumer.assignmentEpoch())));
+        }
         boolean isOfConsumers = group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
         return group.members().stream()
                 .map(member -> new MemberRow(
@@ -108,12 +132,61 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     }
 
     private View<AssignmentRow> assignments() {
-        return View.<AssignmentRow>named("assignments", "A partition that a member of a stable consumer group owns")
+        return View.<AssignmentRow>named(
+                        "assignments",
+                        "A partition that a member owns or still revokes; of a classic group only while it is stable")
                 .integer("broker", "The coordinator of the group", row -> brokerId)
                 .text("group_id", "The name of the group", row -> row.member().group())
-                .integer("generation", "The generation of the group", AssignmentRow::generation)
+                .integer("generation", "The generation or the epoch of the group", AssignmentRow::generation)
                 .text("member_id", "The id of the member", row -> row.member().memberId())
                 .partition(AssignmentRow::partition);
+    }
+
+    private static Stream<AssignmentRow> targetsOf(GroupStatus status) {
+        var consumer = status.consumer();
+        return consumer == null
+                ? Stream.empty()
+                : membersOf(status)
+                        .flatMap(member -> requireNonNull(member.status()).target().stream()
+                                .map(partition -> new AssignmentRow(member, consumer.assignmentEpoch(), partition)));
+    }
+
+    private static View<AssignmentRow> targets() {
+        return View.<AssignmentRow>named(
+                        "targets", "A partition that a member of a group of the type consumer is to own")
+                .text("group_id", "The name of the group", row -> row.member().group())
+                .integer("target_epoch", "The epoch of the target", AssignmentRow::generation)
+                .text("member_id", "The id of the member", row -> row.member().memberId())
+                .partition(AssignmentRow::partition);
+    }
+
+    private static Stream<SubscriptionRow> subscriptionsOf(GroupStatus status) {
+        return status.consumer() == null
+                ? Stream.empty()
+                : membersOf(status)
+                        .flatMap(member -> requireNonNull(member.status()).topics().stream()
+                                .map(topic -> new SubscriptionRow(member, topic)));
+    }
+
+    /** Not a column of the members, because rows are hidden by their topic from those who may not describe it. */
+    private static View<SubscriptionRow> subscriptions() {
+        return View.<SubscriptionRow>named(
+                        "subscriptions", "A topic that a member of a group of the type consumer subscribes to by name")
+                .text("group_id", "The name of the group", row -> row.member().group())
+                .text("member_id", "The id of the member", row -> row.member().memberId())
+                .text("topic", "The name of the topic, which need not exist", SubscriptionRow::topic);
+    }
+
+    private static View<AwaitedMember> awaitedMembers() {
+        return View.<AwaitedMember>named(
+                        "awaited_members",
+                        "A member of a group of the type consumer that has to release partitions, or to join or sync again")
+                .text("group_id", "The name of the group", AwaitedMember::group)
+                .text("member_id", "The id of the member", AwaitedMember::member)
+                .integer(
+                        "left_ms",
+                        "What is left of its rebalance timeout, after which it is removed",
+                        AwaitedMember::leftMs);
     }
 
     private static View<GroupOffset> offsets() {

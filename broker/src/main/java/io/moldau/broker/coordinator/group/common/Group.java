@@ -4,6 +4,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
 import io.moldau.protocol.message.OffsetCommitRequest;
+import java.util.Map;
 
 /**
  * A group in memory, of any type: all that offsets, expiry, deletion and administrators know of it. Owned by the
@@ -25,6 +26,14 @@ public interface Group {
 
     /** The number that grows with each rebalance: the generation of a classic group, or the epoch of another. */
     int epoch();
+
+    /**
+     * The members that have to take a step within their rebalance timeout, by id, with the milliseconds that are left:
+     * negative for an overdue one. Only the consumer protocol times each member.
+     */
+    default Map<String, Long> awaitedMembers() {
+        return Map.of();
+    }
 
     /** Whether the group has no members; it may have pending members. */
     boolean isEmpty();

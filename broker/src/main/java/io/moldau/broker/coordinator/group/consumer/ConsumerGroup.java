@@ -349,6 +349,11 @@ final class ConsumerGroup implements Group {
     }
 
     @Override
+    public Map<String, Long> awaitedMembers() {
+        return liveness.awaitedSteps();
+    }
+
+    @Override
     public boolean isEmpty() {
         return stored.size() == 0;
     }

@@ -81,6 +81,17 @@ final class Liveness {
         session(memberId).stepDeadlineMs = NEVER;
     }
 
+    /** The time that is left to each member from which a step is awaited. */
+    Map<String, Long> awaitedSteps() {
+        Map<String, Long> leftMs = new TreeMap<>();
+        sessions.forEach((memberId, session) -> {
+            if (session.stepDeadlineMs != NEVER) {
+                leftMs.put(memberId, session.stepDeadlineMs - context.nowMs());
+            }
+        });
+        return leftMs;
+    }
+
     /** How soon a member will be back; very late for one that should have been here already. */
     long dueInMs(String memberId) {
         long dueInMs = session(memberId).dueMs - context.nowMs();
