@@ -15,6 +15,7 @@ import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.Reassignabl
 import io.moldau.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.DescribeClusterRequest;
+import io.moldau.protocol.message.DescribeGroupsRequest;
 import io.moldau.protocol.message.DescribeLogDirsRequest;
 import io.moldau.protocol.message.DescribeTopicPartitionsRequest;
 import io.moldau.protocol.message.DescribeTopicPartitionsRequest.Cursor;
@@ -29,6 +30,12 @@ import io.moldau.protocol.message.ListTransactionsRequest;
 import io.moldau.protocol.message.Messages;
 import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
+import io.moldau.protocol.message.OffsetCommitRequest;
+import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import io.moldau.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
+import io.moldau.protocol.message.OffsetFetchRequest;
+import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.moldau.protocol.message.ProduceRequest;
 import io.moldau.protocol.message.ProduceRequest.PartitionProduceData;
 import io.moldau.protocol.message.ProduceRequest.TopicProduceData;
@@ -142,6 +149,7 @@ class NewerVersionsIT {
                 }
                 admin.fenceProducers(List.of("job-1")).all().get();
                 admin.listConsumerGroupOffsets("none").all().get();
+                admin.listConsumerGroupOffsets("g").all().get();
                 Side side = new Side(Integer.parseInt(bootstrap.substring(bootstrap.indexOf(':') + 1)), ids);
                 await().atMost(Limits.HANG)
                         .until(() -> ids.keySet().stream()
@@ -301,6 +309,53 @@ class NewerVersionsIT {
                             .transactionalIdPattern(pattern)
                             .build());
         }
+    }
+
+    @Test
+    void offsetsBelongToATopicId() {
+        assertThat(same(10, side -> commit(side, -1, 0, "a"))).contains("id of a", "errorCode=0");
+        assertThat(same(10, side -> committed(side, "g", 0, "a"))).contains("id of a", "committedOffset=7");
+        var all = OffsetFetchRequestGroup.builder().groupId("g").topics(null).build();
+        assertThat(same(10, OffsetFetchRequest.builder().groups(List.of(all)).build()))
+                .contains("id of a");
+        for (String topic : List.of("b", "unknown", "zero")) {
+            for (int partition : new int[] {0, 9}) {
+                same(10, side -> committed(side, "g", partition, topic, "a"));
+                same(10, side -> committed(side, "none", partition, topic));
+                same(10, side -> commit(side, -1, partition, topic));
+                same(10, side -> commit(side, 5, partition, topic));
+            }
+        }
+        same(10, side -> commit(side, -1, 1, "unknown", "a"));
+        same(10, side -> committed(side, "g", 0));
+        same(10, side -> commit(side, -1, 0));
+
+        assertThat(same(6, new DescribeGroupsRequest(List.of("none"), true))).contains("errorCode=69");
+        same(6, new DescribeGroupsRequest(List.of("g"), false));
+    }
+
+    private static ApiMessage commit(Side side, int epoch, int partition, String... topics) {
+        var offset = OffsetCommitRequestPartition.builder()
+                .partitionIndex(partition)
+                .committedOffset(7)
+                .committedMetadata("m")
+                .build();
+        return OffsetCommitRequest.builder()
+                .groupId("g")
+                .generationIdOrMemberEpoch(epoch)
+                .topics(Stream.of(topics)
+                        .map(topic -> new OffsetCommitRequestTopic("", side.id(topic), List.of(offset)))
+                        .toList())
+                .build();
+    }
+
+    private static ApiMessage committed(Side side, String group, int partition, String... topics) {
+        List<OffsetFetchRequestTopics> named = Stream.of(topics)
+                .map(topic -> new OffsetFetchRequestTopics("", side.id(topic), List.of(partition)))
+                .toList();
+        return OffsetFetchRequest.builder()
+                .groups(List.of(new OffsetFetchRequestGroup(group, null, -1, named)))
+                .build();
     }
 
     @Test

@@ -152,6 +152,8 @@ class AuthorizationTest {
                 "transactionalIdPattern=.",
                 "transactionalId=x");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 8, "topics=null", "name=t,");
+        shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 10, "topics=null memberId=null", cluster.topicId());
+        shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 10, cluster.topicId(), "committedOffset=42");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.OFFSET_FETCH, 7, "", "committedOffset=42");
         shows(cluster, "DESCRIBE_TOPIC", ApiKey.DESCRIBE_TRANSACTIONS, 0, "", "topic=t,");
         shows(cluster, "DESCRIBE_CLUSTER/DESCRIBE_GROUP", ApiKey.LIST_GROUPS, 4, "", "groupId=g");

@@ -47,7 +47,9 @@ record ToolOutput(List<String> lines, int exitCode) {
             new Rule("(errors\\.\\w+Exception): .*", "$1"),
             new Rule("(Error while executing [\\w ]+ command :) .*", "$1"), // the exception is in the next line
             new Rule("^(Could not \\w+ [\\w.]+( to \\d+)?)\\. .*", "$1"),
-            // kafka-broker-api-versions: Moldau offers later versions of some APIs, for transactions
+            // kafka-topics: N/A without DescribeTopicPartitions, which Kafka does not offer with ZooKeeper
+            new Rule("\\tElr: (N/A)?\\tLastKnownElr: ?(N/A)?$", ""),
+            // kafka-broker-api-versions: Moldau offers later versions of some APIs
             new Rule("^(\\t\\w+\\(\\d+\\)): .*", "$1"));
 
     /** The keys whose defaults differ from Kafka's, as KeyTableTest lists them, and ZooKeeper's address. */

@@ -39,7 +39,8 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
     }
 
     private void delete(Access access, String groupId, Consumer<DeletableGroupResult> answer) {
-        Consumer<ErrorCode> done = error -> answer.accept(new DeletableGroupResult(groupId, error.code()));
+        Consumer<ErrorCode> done = error -> answer.accept(
+                new DeletableGroupResult(groupId, error.code(), error == ErrorCode.NONE ? null : error.message()));
         calls.callIfAllowed(access, Permission.DELETE_GROUP, groupId, shard -> shard.deleteGroup(groupId, done), done);
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
@@ -40,7 +41,10 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groups().stream().distinct().toList(),
-                (group, answer) -> describe(access, group, answer),
+                (group, answer) -> describe(
+                        access,
+                        group,
+                        found -> answer.accept(inVersion(found, request.header().apiVersion()))),
                 groups -> request.respond(response(groups, operations)));
     }
 
@@ -56,6 +60,19 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                         .build()));
     }
 
+    /** Older versions describe a group that does not exist as dead, without an error (KIP-1043). */
+    private static DescribedGroup inVersion(DescribedGroup group, int version) {
+        if (version < DescribedGroup.ERROR_MESSAGE_SINCE || !group.groupState().equals(Group.DEAD)) {
+            return group;
+        }
+        return DescribedGroup.builder()
+                .groupId(group.groupId())
+                .groupState(Group.DEAD)
+                .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())
+                .errorMessage("there is no classic group " + group.groupId())
+                .build();
+    }
+
     private static DescribeGroupsResponse response(
             List<DescribedGroup> groups, ToIntFunction<DescribedGroup> operations) {
         return DescribeGroupsResponse.builder()
@@ -68,6 +85,7 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
     private static DescribedGroup with(DescribedGroup group, int operations) {
         return DescribedGroup.builder()
                 .errorCode(group.errorCode())
+                .errorMessage(group.errorMessage())
                 .groupId(group.groupId())
                 .groupState(group.groupState())
                 .protocolType(group.protocolType())

@@ -55,6 +55,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
             commit(
                     request.access(),
                     message,
+                    request.header().apiVersion() >= OffsetCommitRequestTopic.TOPIC_ID_SINCE,
                     (shard, offsets, answer) ->
                             shard.commitOffsets(offsets, request.header().apiVersion(), answer),
                     request::respond);
@@ -91,8 +92,44 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         void run(GroupShard shard, OffsetCommitRequest request, Consumer<OffsetCommitResponse> answer);
     }
 
-    /** Commits the offsets of the partitions that exist and that the client may read. */
-    void commit(Access access, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
+    /**
+     * Commits the offsets of the partitions that exist and that the client may read.
+     *
+     * @param byId whether the request names topics by id; the coordinator knows only their names
+     */
+    void commit(
+            Access access,
+            OffsetCommitRequest message,
+            boolean byId,
+            Commit commit,
+            Consumer<OffsetCommitResponse> respond) {
+        if (!byId) {
+            commit(access, message, commit, respond);
+            return;
+        }
+        MetadataImage known = image.get();
+        List<OffsetCommitRequestTopic> named = message.topics().stream()
+                .map(topic -> new OffsetCommitRequestTopic(
+                        known.nameOf(topic.topicId()), topic.topicId(), topic.partitions()))
+                .toList();
+        Consumer<OffsetCommitResponse> withIds = committed -> {
+            ErrorOf errors = errorsIn(committed);
+            respond.accept(response(
+                    withTopics(message, named),
+                    (topic, partition) ->
+                            topic.isEmpty() ? ErrorCode.UNKNOWN_TOPIC_ID.code() : errors.apply(topic, partition)));
+        };
+        List<OffsetCommitRequestTopic> resolved =
+                named.stream().filter(topic -> !topic.name().isEmpty()).toList();
+        if (resolved.isEmpty()) {
+            withIds.accept(OffsetCommitResponse.builder().build());
+        } else {
+            commit(access, withTopics(message, resolved), commit, withIds);
+        }
+    }
+
+    private void commit(
+            Access access, OffsetCommitRequest message, Commit commit, Consumer<OffsetCommitResponse> respond) {
         MetadataImage known = image.get();
         Set<String> denied = access.denied(Permission.READ_TOPIC, message.topics(), OffsetCommitRequestTopic::name);
         if (denied.isEmpty() && message.topics().stream().allMatch(topic -> isWhollyKnown(known, topic))) {
@@ -154,18 +191,23 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
      */
     private static OffsetCommitResponse merged(
             OffsetCommitRequest requested, Set<String> denied, OffsetCommitResponse committed) {
+        ErrorOf errors = errorsIn(committed);
+        return response(
+                requested,
+                (topic, partition) -> denied.contains(topic)
+                        ? ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
+                        : errors.apply(topic, partition));
+    }
+
+    private static ErrorOf errorsIn(OffsetCommitResponse committed) {
         Map<TopicPartition, Short> errors = new HashMap<>();
         for (OffsetCommitResponseTopic topic : committed.topics()) {
             topic.partitions()
                     .forEach(partition -> errors.put(
                             new TopicPartition(topic.name(), partition.partitionIndex()), partition.errorCode()));
         }
-        return response(
-                requested,
-                (topic, partition) -> denied.contains(topic)
-                        ? ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
-                        : errors.getOrDefault(
-                                new TopicPartition(topic, partition), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()));
+        return (topic, partition) ->
+                errors.getOrDefault(new TopicPartition(topic, partition), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
 
     private static OffsetCommitResponse failed(OffsetCommitRequest requested, ErrorCode error) {
@@ -183,6 +225,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         for (OffsetCommitRequestTopic topic : requested.topics()) {
             topics.add(new OffsetCommitResponseTopic(
                     topic.name(),
+                    topic.topicId(),
                     topic.partitions().stream()
                             .map(partition -> new OffsetCommitResponsePartition(
                                     partition.partitionIndex(), errors.apply(topic.name(), partition.partitionIndex())))

@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.group.ZkOffsets.Found;
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
@@ -20,6 +21,7 @@ import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartiti
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopic;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -72,10 +74,12 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                     request.loop(),
                     message.groups(),
                     (requested, answer) -> {
-                        if (seen.add(requested.groupId())) {
+                        if (!seen.add(requested.groupId())) {
+                            answer.accept(failed(requested, ErrorCode.INVALID_REQUEST));
+                        } else if (version < OffsetFetchRequestTopics.TOPIC_ID_SINCE) {
                             fetch(request.access(), requested, message.requireStable(), answer);
                         } else {
-                            answer.accept(failed(requested, ErrorCode.INVALID_REQUEST));
+                            fetchById(request.access(), requested, message.requireStable(), answer);
                         }
                     },
                     groups -> request.respond(
@@ -113,6 +117,53 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                         }))));
     }
 
+    /** The coordinator knows only the names of topics. A topic that has no id any more is left out. */
+    private void fetchById(
+            Access access,
+            OffsetFetchRequestGroup requested,
+            boolean requireStable,
+            Consumer<OffsetFetchResponseGroup> answer) {
+        MetadataImage known = image.get();
+        if (!known.isComplete()) {
+            answer.accept(failed(requested, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+            return;
+        }
+        List<OffsetFetchRequestTopics> resolved = new ArrayList<>();
+        List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
+        for (OffsetFetchRequestTopics topic :
+                Objects.requireNonNullElse(requested.topics(), List.<OffsetFetchRequestTopics>of())) {
+            TopicMetadata named = known.topic(topic.topicId());
+            if (named != null && named.id().equals(topic.topicId())) {
+                resolved.add(new OffsetFetchRequestTopics(named.name(), topic.partitionIndexes()));
+            } else {
+                unknown.add(new OffsetFetchResponseTopics(
+                        "",
+                        topic.topicId(),
+                        topic.partitionIndexes().stream()
+                                .map(partition -> failed(partition, ErrorCode.UNKNOWN_TOPIC_ID))
+                                .toList()));
+            }
+        }
+        var byName = new OffsetFetchRequestGroup(
+                requested.groupId(),
+                requested.memberId(),
+                requested.memberEpoch(),
+                requested.topics() == null ? null : resolved);
+        fetch(access, byName, requireStable, found -> {
+            List<OffsetFetchResponseTopics> topics = new ArrayList<>();
+            for (OffsetFetchResponseTopics topic : found.topics()) {
+                TopicMetadata named = known.topic(topic.name());
+                if (named != null && !named.id().equals(Uuid.ZERO)) {
+                    topics.add(new OffsetFetchResponseTopics("", named.id(), topic.partitions()));
+                }
+            }
+            if (found.errorCode() == ErrorCode.NONE.code()) {
+                topics.addAll(unknown);
+            }
+            answer.accept(new OffsetFetchResponseGroup(found.groupId(), topics, found.errorCode()));
+        });
+    }
+
     private void fetch(
             Access access,
             OffsetFetchRequestGroup requested,
@@ -138,16 +189,15 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                 topics.add(new OffsetFetchResponseTopics(
                         topic.name(),
                         topic.partitions().stream()
-                                .map(OffsetFetchHandler::denied)
+                                .map(each -> failed(each.partitionIndex(), ErrorCode.TOPIC_AUTHORIZATION_FAILED))
                                 .toList()));
             }
         }
         return new OffsetFetchResponseGroup(found.groupId(), topics, found.errorCode());
     }
 
-    private static OffsetFetchResponsePartitions denied(OffsetFetchResponsePartitions partition) {
-        return new OffsetFetchResponsePartitions(
-                partition.partitionIndex(), NO_OFFSET, NO_EPOCH, "", ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+    private static OffsetFetchResponsePartitions failed(int partition, ErrorCode error) {
+        return new OffsetFetchResponsePartitions(partition, NO_OFFSET, NO_EPOCH, "", error.code());
     }
 
     private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup requested, ErrorCode error) {

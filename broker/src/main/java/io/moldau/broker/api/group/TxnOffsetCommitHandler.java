@@ -95,7 +95,8 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
         commits.commit(
                 request.access(),
                 plain(message),
-                (shard, offsets, answer) -> shard.commitOffsets(offsets, producer, answer),
+                version >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE,
+                (shard, offsets, answer) -> shard.commitOffsets(offsets, version, producer, answer),
                 answer -> request.respond(response(answer, version)));
     }
 
@@ -109,6 +110,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
                 .topics(message.topics().stream()
                         .map(topic -> new TxnOffsetCommitResponseTopic(
                                 topic.name(),
+                                topic.topicId(),
                                 topic.partitions().stream()
                                         .map(partition -> new TxnOffsetCommitResponsePartition(
                                                 partition.partitionIndex(), known.code()))
@@ -133,6 +135,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     private static OffsetCommitRequestTopic plain(TxnOffsetCommitRequestTopic topic) {
         return new OffsetCommitRequestTopic(
                 topic.name(),
+                topic.topicId(),
                 topic.partitions().stream()
                         .map(partition -> OffsetCommitRequestPartition.builder()
                                 .partitionIndex(partition.partitionIndex())
@@ -149,6 +152,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
                 .topics(answer.topics().stream()
                         .map(topic -> new TxnOffsetCommitResponseTopic(
                                 topic.name(),
+                                topic.topicId(),
                                 topic.partitions().stream()
                                         .map(partition -> new TxnOffsetCommitResponsePartition(
                                                 partition.partitionIndex(), error(partition.errorCode(), version)))

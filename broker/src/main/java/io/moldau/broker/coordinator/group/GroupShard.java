@@ -79,8 +79,17 @@ public final class GroupShard implements ActiveCoordinator {
     /** Commits offsets in a producer's transaction; they take effect when the transaction commits (KIP-98). */
     public void commitOffsets(
             OffsetCommitRequest request, TransactionalProducer producer, Consumer<OffsetCommitResponse> reply) {
+        commitOffsets(request, 0, producer, reply);
+    }
+
+    /** The same for a version of TxnOffsetCommit, which decides the errors that the producer knows. */
+    public void commitOffsets(
+            OffsetCommitRequest request,
+            int version,
+            TransactionalProducer producer,
+            Consumer<OffsetCommitResponse> reply) {
         context.loop().assertOnLoop();
-        offsets.commit(request, 0, producer, reply);
+        offsets.commit(request, version, producer, reply);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.moldau.broker.api.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.broker.ProcessorTime;
 import io.moldau.broker.api.ServedHandlers;
@@ -140,6 +141,48 @@ class OffsetHandlersTest {
     }
 
     /** Sarama uses version 1 of both, whatever versions the broker offers. */
+    @Test
+    void version10NamesTopicsByIdAndSharesOffsetsWithTheOthers() {
+        List<Uuid> ids = List.of(new Uuid(0, 2), new Uuid(0, 9));
+        var offset = OffsetCommitRequestPartition.builder()
+                .committedOffset(7)
+                .committedMetadata("m")
+                .build();
+        OffsetCommitRequest commit = OffsetCommitRequest.builder()
+                .groupId("g")
+                .topics(ids.stream()
+                        .map(id -> new OffsetCommitRequestTopic("", id, List.of(offset)))
+                        .toList())
+                .build();
+        assertThat(served.ask(commit, 10, OffsetCommitResponse.class).response().topics())
+                .extracting(
+                        topic -> topic.topicId(),
+                        topic -> ErrorCode.of(topic.partitions().get(0).errorCode()))
+                .containsExactly(tuple(ids.get(0), ErrorCode.NONE), tuple(ids.get(1), ErrorCode.UNKNOWN_TOPIC_ID));
+        assertThat(fetch(7).committedOffset()).isEqualTo(7);
+
+        var group = new OffsetFetchRequestGroup(
+                "g",
+                null,
+                -1,
+                ids.stream()
+                        .map(id -> new OffsetFetchRequestTopics("", id, List.of(0)))
+                        .toList());
+        OffsetFetchRequest fetch =
+                OffsetFetchRequest.builder().groups(List.of(group)).build();
+        assertThat(served.ask(fetch, 10, OffsetFetchResponse.class)
+                        .response()
+                        .groups()
+                        .get(0)
+                        .topics())
+                .extracting(
+                        topic -> topic.topicId(),
+                        topic -> topic.partitions().get(0).committedOffset(),
+                        topic -> ErrorCode.of(topic.partitions().get(0).errorCode()))
+                .containsExactly(
+                        tuple(ids.get(0), 7L, ErrorCode.NONE), tuple(ids.get(1), -1L, ErrorCode.UNKNOWN_TOPIC_ID));
+    }
+
     @Test
     void version1CommitsAndFetches() {
         assertThat(commit(1, "t", List.of(0))).containsExactly(new OffsetCommitResponsePartition(0, NONE));

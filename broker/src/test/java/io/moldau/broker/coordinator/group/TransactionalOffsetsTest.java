@@ -55,6 +55,24 @@ class TransactionalOffsetsTest {
     }
 
     @Test
+    void version6SaysThatAMembersGroupIsMissing() {
+        OffsetCommitRequest request = OffsetCommitRequest.builder()
+                .groupId("missing")
+                .generationIdOrMemberEpoch(3)
+                .memberId("member")
+                .topics(List.of(GroupFixture.topic("orders", 0, 1, "")))
+                .build();
+        for (int version = 5; version <= 6; version++) {
+            int asked = version;
+            Reply<OffsetCommitResponse> reply = new Reply<>();
+            fixture.loop.call(() ->
+                    fixture.shard.commitOffsets(request, asked, new TransactionalProducer(PRODUCER, (short) 0), reply));
+            assertThat(GroupFixture.onlyError(reply) == ErrorCode.GROUP_ID_NOT_FOUND)
+                    .isEqualTo(version == 6);
+        }
+    }
+
+    @Test
     void takeEffectWhenTheTransactionCommits() {
         fixture.commitSimply("orders", 0, 100);
         assertThat(commit(500)).isEqualTo(ErrorCode.NONE);

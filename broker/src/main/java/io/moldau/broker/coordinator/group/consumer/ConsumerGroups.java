@@ -147,7 +147,9 @@ public final class ConsumerGroups {
 
     /** The error for a member that commits to a group that does not exist: Kafka 4's while the feature is on. */
     public ErrorCode commitToUnknownGroup(int version, boolean inTransaction) {
-        if (inTransaction) {
+        if (inTransaction && version >= OffsetFencing.MEMBER_EPOCH_IN_TRANSACTION_SINCE) {
+            return ErrorCode.GROUP_ID_NOT_FOUND;
+        } else if (inTransaction) {
             return ports.isOn() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID;
         }
         return ports.isOn() && version >= OffsetFencing.MEMBER_EPOCH_SINCE

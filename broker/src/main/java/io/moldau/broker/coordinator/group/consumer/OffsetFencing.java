@@ -15,6 +15,9 @@ final class OffsetFencing {
     /** The first version of OffsetCommit whose clients know STALE_MEMBER_EPOCH. */
     static final int MEMBER_EPOCH_SINCE = 9;
 
+    /** The first version of TxnOffsetCommit whose clients know it, and GROUP_ID_NOT_FOUND (KIP-1319). */
+    static final int MEMBER_EPOCH_IN_TRANSACTION_SINCE = 6;
+
     private OffsetFencing() {}
 
     /**
@@ -43,7 +46,9 @@ final class OffsetFencing {
         if (epoch == held.epoch() || (epoch < held.epoch() && hasHeldAll(held, epoch, request, image))) {
             return ErrorCode.NONE;
         }
-        return isClassic || inTransaction ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
+        return isClassic || (inTransaction && version < MEMBER_EPOCH_IN_TRANSACTION_SINCE)
+                ? ErrorCode.ILLEGAL_GENERATION
+                : ErrorCode.STALE_MEMBER_EPOCH;
     }
 
     private static boolean hasHeldAll(
