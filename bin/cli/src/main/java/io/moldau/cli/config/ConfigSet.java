@@ -82,6 +82,9 @@ public final class ConfigSet extends AdminCommand {
     }
 
     private static Optional<String> caveat(KeyTable table, String key, String value) {
-        return table == KeyTable.topic() ? TopicConfig.withoutEffect(key, value) : BrokerOverrides.caveatOf(key);
+        if (table == KeyTable.topic()) {
+            return TopicConfig.withoutEffect(key, value);
+        }
+        return table == KeyTable.broker() ? BrokerOverrides.caveatOf(key) : Optional.empty();
     }
 }

@@ -45,6 +45,21 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void groupsAndSubscriptionsHaveKeysOfTheirOwn() {
+        assertThat(run(ConfigSet::new, "consumer.session.timeout.ms=50000", "--group", "7"))
+                .isZero();
+        assertThat(run(ConfigSet::new, "metrics=*", "--subscription", "s")).isZero();
+        assertThat(console.err()).isEmpty();
+        assertThat(run(ConfigSet::new, "share.isolation.level=read_committed", "--group", "7"))
+                .isOne();
+
+        assertThat(console.err()).contains("share groups");
+        assertThat(admin.configs.of(ConfigResource.group("7")))
+                .isEqualTo(Map.of("consumer.session.timeout.ms", "50000"));
+        assertThat(admin.configs.of(ConfigResource.subscription("s"))).isEqualTo(Map.of("metrics", "*"));
+    }
+
+    @Test
     void setsAndUnsets() {
         admin.override("orders", "retention.ms", "5");
 

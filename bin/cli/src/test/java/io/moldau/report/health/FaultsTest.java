@@ -297,6 +297,14 @@ class FaultsTest {
                             c.probes.put(3, new Answered(3, "c", 1, Map.of(1, new Probe.Versions(0, 16)), null, 1));
                         }),
                 fault(
+                        SetupCheck.FEATURE_HELD_BACK,
+                        "Kafka beside the consumer protocol",
+                        "group.version has the stored level 1, which Kafka on broker 3 keeps out of force",
+                        c -> {
+                            c.set(1, "moldau.group.version", "1", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+                            c.probes.put(3, new Answered(3, "c", 1, Map.of(1, new Probe.Versions(0, 16)), null, 1));
+                        }),
+                fault(
                         SetupCheck.DIFFERENT_VERSIONS,
                         "an upgrade that was not finished",
                         "different versions of their software",
