@@ -62,13 +62,16 @@ const Targets = ({ group }) => group.type === 'consumer' && group.members.length
   ]
 })
 
+const protocol = group => group.type === 'consumer'
+  ? `Type consumer, assignor ${group.protocol}, epoch ${group.epoch}, target epoch ${group.target_epoch}`
+  : 'Type classic' + (group.protocol && `, protocol ${group.protocol}`)
+
 const one = group => [
   h(Missing, { brokers: group.missing }),
+  h('p', { class: 'quiet' }, protocol(group)),
   h(Holders, { group }),
   h(Tiles, { tiles: [
     ['State', h(State, group)],
-    ['Type', group.type, group.protocol],
-    ...group.type === 'consumer' ? [['Epoch', count(group.epoch), `target ${count(group.target_epoch)}`]] : [],
     ['Members', count(group.members.length)],
     ['Lag', count(sum(group.partitions)), 'records'],
     ['Behind by', duration(group.partitions.reduce((most, row) => Math.max(most, row.lag_seconds || 0), 0))],
