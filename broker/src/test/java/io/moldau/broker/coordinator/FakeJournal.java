@@ -25,6 +25,8 @@ public final class FakeJournal<R> implements Journal<R> {
 
     private @Nullable ErrorCode refusal;
     private boolean refusesOnce;
+    private int acceptsBefore;
+    private int maxRecords = Integer.MAX_VALUE;
 
     public FakeJournal(RecordFormat<R> format, CoordinatorState<R> state) {
         this.format = format;
@@ -50,7 +52,11 @@ public final class FakeJournal<R> implements Journal<R> {
         if (records.isEmpty()) {
             throw new AssertionError("nothing to append");
         }
-        if (refusal != null) {
+        if (records.size() > maxRecords) {
+            replicated.accept(ErrorCode.MESSAGE_TOO_LARGE);
+            return;
+        }
+        if (refusal != null && acceptsBefore-- <= 0) {
             ErrorCode error = refusal;
             refusal = refusesOnce ? null : error;
             replicated.accept(error);
@@ -119,12 +125,24 @@ public final class FakeJournal<R> implements Journal<R> {
     public void refuse(@Nullable ErrorCode error) {
         refusal = error;
         refusesOnce = false;
+        acceptsBefore = 0;
     }
 
     /** Refuses only the next append. */
     public void refuseOnce(ErrorCode error) {
+        refuseAfter(0, error);
+    }
+
+    /** Refuses one append, after so many others. */
+    public void refuseAfter(int appends, ErrorCode error) {
         refusal = error;
         refusesOnce = true;
+        acceptsBefore = appends;
+    }
+
+    /** Refuses a batch of more records as too large. */
+    public void limitBatches(int records) {
+        maxRecords = records;
     }
 
     public List<R> log() {

@@ -10,6 +10,7 @@ import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.consumer.ClassicMembers;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -58,6 +59,11 @@ public final class GroupShard implements ActiveCoordinator {
         classic.restore();
         consumer.restore();
         sweep.start();
+    }
+
+    /** The state of the log, for checks that compare it with a replay. */
+    StoredGroups stored() {
+        return context.stored();
     }
 
     /** Handles the requests of classic members, in groups of either type. */

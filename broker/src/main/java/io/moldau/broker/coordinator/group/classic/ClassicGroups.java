@@ -77,13 +77,14 @@ public final class ClassicGroups {
     /**
      * Loads a generation that a group of another type has just stored.
      *
-     * @param leaving members of it, by id with the reason; the others have to join again if there are any
+     * @param leaving members of it, by id with the reason
+     * @param rebalances whether the others have to join again
      */
-    public void resume(String id, Map<String, String> leaving) {
+    public void resume(String id, Map<String, String> leaving, boolean rebalances) {
         ClassicGroup group = create(id, context.stored().group(id));
         leaving.forEach((memberId, reason) -> group.drop(group.members().get(memberId), reason));
-        if (!leaving.isEmpty()) {
-            group.state().rebalance("members were removed");
+        if (rebalances) {
+            group.state().rebalance("the group has become classic");
         }
     }
 

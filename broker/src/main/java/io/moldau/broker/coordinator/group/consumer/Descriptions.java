@@ -1,7 +1,6 @@
 package io.moldau.broker.coordinator.group.consumer;
 
 import io.moldau.broker.coordinator.group.common.Group;
-import io.moldau.broker.coordinator.group.record.MemberAssignment;
 import io.moldau.broker.coordinator.group.record.PartitionId;
 import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
 import io.moldau.broker.metadata.MetadataImage;
@@ -19,9 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /** Shows a group of the consumer protocol to administrators. Partitions of deleted topics are left out. Stateless. */
@@ -57,7 +54,7 @@ final class Descriptions {
                         .clientHost(member.clientHost())
                         .subscribedTopicNames(member.subscribedTopicNames())
                         .subscribedTopicRegex(member.subscribedTopicRegex())
-                        .assignment(assignment(held(group, memberId), image))
+                        .assignment(assignment(group.assignment(memberId).partitions(), image))
                         .targetAssignment(assignment(group.target(memberId), image))
                         .memberType(member.classicMemberMetadata() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER)
                         .build()));
@@ -82,7 +79,8 @@ final class Descriptions {
                         member.clientId(),
                         member.clientHost(),
                         ClassicBytes.subscriptionOf(member),
-                        ClassicBytes.assignmentFor(member, held(group, memberId), image))));
+                        ClassicBytes.assignmentFor(
+                                member, group.assignment(memberId).partitions(), image))));
         return DescribeGroupsResponse.DescribedGroup.builder()
                 .groupId(id)
                 .groupState(state(group))
@@ -90,13 +88,6 @@ final class Descriptions {
                 .protocolData(Targets.assignor(group, settings))
                 .members(members)
                 .build();
-    }
-
-    private static SortedSet<PartitionId> held(StoredConsumerGroup group, String memberId) {
-        MemberAssignment held = group.assignment(memberId);
-        SortedSet<PartitionId> partitions = new TreeSet<>(held.assigned().keySet());
-        partitions.addAll(held.revoking().keySet());
-        return partitions;
     }
 
     private static Assignment assignment(Collection<PartitionId> partitions, MetadataImage image) {

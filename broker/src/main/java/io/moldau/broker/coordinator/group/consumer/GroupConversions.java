@@ -215,6 +215,9 @@ final class GroupConversions {
      * forgotten.
      */
     private boolean tryDowngrade(ConsumerGroup group, Map<String, String> leaving) {
+        StoredConsumerGroup stored = group.stored();
+        // The expiry of a member of the consumer protocol begins a rebalance too.
+        boolean rebalances = !leaving.isEmpty() || (!stored.isStable() && stored.classicMembers() == stored.size());
         try {
             end(group, new GroupStored(group.id(), generation(group, leaving.keySet())));
         } catch (ApiException e) {
@@ -222,7 +225,7 @@ final class GroupConversions {
             return false;
         }
         LOG.info("{}: uses the classic protocol", group);
-        classic.resume(group.id(), leaving);
+        classic.resume(group.id(), leaving, rebalances);
         return true;
     }
 
@@ -245,6 +248,8 @@ final class GroupConversions {
         List<StoredMember> members = new ArrayList<>(all.size());
         all.forEach((id, member) -> {
             ClassicMemberMetadata own = member.classicMemberMetadata();
+            // A classic member names what it is revoking in its subscription.
+            MemberAssignment held = stored.assignment(id);
             members.add(new StoredMember(
                     id,
                     member.instanceId(),
@@ -256,7 +261,9 @@ final class GroupConversions {
                             ? ClassicBytes.subscriptionOf(member)
                             : ClassicBytes.metadata(own, protocol).orElseThrow(),
                     ClassicBytes.assignmentFor(
-                            member, stored.assignment(id).assigned().keySet(), image)));
+                            member,
+                            own == null ? held.partitions() : held.assigned().keySet(),
+                            image)));
         });
         return new StoredGroup(
                 ConsumerAssignment.PROTOCOL_TYPE,

@@ -2,6 +2,8 @@ package io.moldau.broker.coordinator.group.record;
 
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,13 @@ public record MemberAssignment(
     /** The same partitions in another epoch. */
     public MemberAssignment inEpoch(int next, int previous) {
         return new MemberAssignment(next, previous, state, assigned, revoking);
+    }
+
+    /** All that the member holds, assigned or revoking; a copy. */
+    public SortedSet<PartitionId> partitions() {
+        SortedSet<PartitionId> partitions = new TreeSet<>(assigned.keySet());
+        partitions.addAll(revoking.keySet());
+        return partitions;
     }
 
     /** The epoch in which the member got a partition that it holds; null for any other. */
