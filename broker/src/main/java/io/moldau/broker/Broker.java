@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.RequestDispatcher;
 import io.moldau.broker.coordinator.Coordinators;
+import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.inspect.snapshot.Snapshots;
 import io.moldau.broker.jobs.Jobs;
 import io.moldau.broker.log.store.OpeningProgress;
@@ -53,6 +54,7 @@ public final class Broker {
     private final SocketServer server;
     private final LiveListeners listeners;
     private final Monitoring monitoring;
+    private final Coordinators<GroupShard> groupShards;
     private final TelemetryGraph telemetry;
     private final List<Part> parts;
 
@@ -118,6 +120,7 @@ public final class Broker {
                 context.loop(),
                 ports.clock());
         MetricTable metrics = new MetricTable(ports.clock(), snapshots::await);
+        this.groupShards = groups.shards();
         this.monitoring = new Monitoring(snapshots, metrics, ports.alarms());
         RequestHandler dispatcher = new RequestDispatcher(
                 offers(parts, Part::handlers),
@@ -173,6 +176,11 @@ public final class Broker {
     /** The advertised listeners. */
     public List<Endpoint> advertised() {
         return listeners.advertised();
+    }
+
+    /** The group coordinators on this broker, for monitoring; read each on its own loop. */
+    public Coordinators<GroupShard> groups() {
+        return groupShards;
     }
 
     /** The replicas on this broker, for monitoring; read each shard on its own loop. */

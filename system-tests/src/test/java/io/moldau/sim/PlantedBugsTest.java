@@ -19,6 +19,7 @@ import io.moldau.sim.plant.ForgetsDirectories;
 import io.moldau.sim.plant.HidesAborted;
 import io.moldau.sim.plant.HidesLostWrites;
 import io.moldau.sim.plant.JoinsBelowEpochStart;
+import io.moldau.sim.plant.MisleadsMembers;
 import io.moldau.sim.plant.MisnumbersMessages;
 import io.moldau.sim.plant.MisstatesLogEnds;
 import io.moldau.sim.plant.MixesOutcomes;
@@ -27,6 +28,7 @@ import io.moldau.sim.plant.Plant;
 import io.moldau.sim.plant.ReadsUncommitted;
 import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
+import io.moldau.sim.plant.SkipsTheJournal;
 import io.moldau.sim.plant.SpoilsMoves;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
 import io.moldau.sim.plant.TrustsOlderBatches;
@@ -189,6 +191,39 @@ class PlantedBugsTest {
     @Tag("chaos") // waits a minute of virtual time for the end of the move
     void keepingTheOldLogOfAMove() {
         assertFoundInMoves(SpoilsMoves::keepingTheOldLog);
+    }
+
+    @Test
+    void takingAHeartbeatForARevocation() {
+        assertFoundInMixedGroups(MisleadsMembers::confirmingAtOnce);
+    }
+
+    @Test
+    @Tag("chaos") // like the one before
+    void handingOutHeldPartitions() {
+        assertFoundInMixedGroups(MisleadsMembers::handingOutHeldPartitions);
+    }
+
+    @Test
+    @Tag("chaos") // needs cooperative members
+    void overlookingWhatAClassicMemberOwns() {
+        assertFoundInMixedGroups(MisleadsMembers::overlookingOwnedPartitions);
+    }
+
+    @Test
+    @Tag("chaos") // looks at the coordinator after each event
+    void freeingPartitionsInMemoryAlone() {
+        assertFoundInMixedGroups(SkipsTheJournal::whenItFreesPartitions);
+    }
+
+    @Test
+    @Tag("chaos") // likewise
+    void droppingATargetInMemoryAlone() {
+        assertFoundInMixedGroups(SkipsTheJournal::whenItDropsATarget);
+    }
+
+    private static void assertFoundInMixedGroups(Supplier<Plant> plants) {
+        assertFound(50, plants, number -> new Simulation(Variant.seedWithMixedGroup(number)));
     }
 
     private static void assertFoundInMoves(Supplier<Plant> plants) {

@@ -2,16 +2,20 @@ package io.moldau.sim;
 
 import io.moldau.broker.Broker;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
+import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.common.GroupIds;
+import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Role;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** The replicas on the running brokers, read between two events. */
@@ -48,6 +52,28 @@ final class ReplicaView {
                                     latest == candidate.partitions().shardOf(id).find(id))
                             .isPresent();
         });
+    }
+
+    /** Asks the latest coordinator of a group, with its log; empty while none is active. */
+    <T> Optional<T> askCoordinator(String group, BiFunction<Log, GroupShard, T> question) {
+        TopicPartition id = logOf(group);
+        return world.timeline()
+                .observe(() -> latestLeader(id)
+                        .flatMap(leader -> serving()
+                                .filter(broker ->
+                                        broker.partitions().shardOf(id).find(id) == leader)
+                                .findAny()
+                                .flatMap(broker -> active(broker, id))
+                                .map(shard -> question.apply(leader.log(), shard))));
+    }
+
+    private static Optional<GroupShard> active(Broker broker, TopicPartition id) {
+        try {
+            return Optional.of(
+                    broker.groups().require(broker.partitions().shardOf(id).loop(), id));
+        } catch (ApiException loading) {
+            return Optional.empty();
+        }
     }
 
     /** Whether every replica uses the settings that are stored for its topic. */

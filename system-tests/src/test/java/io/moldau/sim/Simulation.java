@@ -151,6 +151,9 @@ final class Simulation implements Run {
 
     private void begin() {
         variant.brokers().forEach(settings::putIfAbsent);
+        if (Variant.hasMixedGroup(seed)) {
+            MixedGroup.BROKERS.forEach(settings::putIfAbsent);
+        }
         world.addBrokers(BROKERS, settings);
         world.invariants().expect(TOPIC, Retained.ALL);
         world.records().keep(TOPIC);
@@ -186,10 +189,7 @@ final class Simulation implements Run {
 
     private void startActivity() {
         switch (variant.activity()) {
-            case GROUP ->
-                IntStream.range(0, MEMBERS)
-                        .forEach(i -> members.add(
-                                world.member(GROUP, TOPIC, consumption).restless()));
+            case GROUP -> startGroup();
             case CHANGING_TOPIC -> changing = new ChangingTopic(world, variant.changingReplicas(), variant.changing());
             case TRANSACTIONS -> {
                 create(TRANSACTIONS_TOPIC);
@@ -197,6 +197,21 @@ final class Simulation implements Run {
                 committed = world.committedReader(TRANSACTIONS_TOPIC, PARTITIONS);
                 features = world.features();
             }
+        }
+    }
+
+    private void startGroup() {
+        if (Variant.hasMixedGroup(seed)) {
+            world.operator().createTopic(MixedGroup.SPARE_TOPIC, MixedGroup.SPARE_PARTITIONS, Map.of());
+            await(() -> world.operator().isDone(), START_LIMIT_MS, MixedGroup.SPARE_TOPIC + " is created");
+            members.addAll(new MixedGroup(world, GROUP).start(TOPIC, consumption));
+            if (seed / 12 % 4 == 0) {
+                features = world.features();
+            }
+        } else {
+            IntStream.range(0, MEMBERS)
+                    .forEach(i ->
+                            members.add(world.member(GROUP, TOPIC, consumption).restless()));
         }
     }
 

@@ -116,6 +116,16 @@ record Variant(
                 activity);
     }
 
+    /** Whether a seed's group has members of both protocols: in half of the runs with a group. */
+    static boolean hasMixedGroup(long seed) {
+        return seed % 12 == 3 || seed % 12 == 6;
+    }
+
+    /** The seed of that number among those, counted from 1. */
+    static long seedWithMixedGroup(long number) {
+        return (number - 1) / 2 * 12 + (number % 2 == 1 ? 3 : 6);
+    }
+
     /** The replicas of the topic that an operator changes; -1 for the brokers' default. */
     int changingReplicas() {
         return changing.equals(ONE_REPLICA) ? 1 : -1;

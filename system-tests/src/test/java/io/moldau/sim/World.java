@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.broker.Broker;
+import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.chaos.history.History;
 import io.moldau.chaos.history.Read;
 import io.moldau.chaos.history.Value;
@@ -10,6 +11,7 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.check.Invariants;
+import io.moldau.sim.check.OwnerRules;
 import io.moldau.sim.check.ReadRules;
 import io.moldau.sim.client.Consumption;
 import io.moldau.sim.client.SimCommitter;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -280,6 +283,16 @@ public final class World {
         return new SimMember(this, newClient(), group, topic, consumption).start();
     }
 
+    /** Starts a member that changes between both protocols when it is restless, with this classic assignor. */
+    SimMember member(String group, Set<String> topics, Consumption consumption, String assignor, OwnerRules rules) {
+        return new SimMember(this, newClient(), group, topics, consumption, assignor, rules).start();
+    }
+
+    /** The latest coordinator of a group, if it is active. */
+    public Optional<GroupShard> coordinator(String group) {
+        return replicas.askCoordinator(group, (log, shard) -> shard);
+    }
+
     /** Starts a client that writes transactions to all partitions of a topic. */
     public SimTransactions transactions(String topic, int partitions) {
         return new SimTransactions(this, newClient(), topic, partitions).start();
@@ -374,7 +387,7 @@ public final class World {
     }
 
     /** Reads the brokers' state from outside: meanwhile no disk fails, and every loop counts as the current one. */
-    private void observe(Runnable look) {
+    void observe(Runnable look) {
         setObserved(true);
         timeline.observe(() -> {
             look.run();

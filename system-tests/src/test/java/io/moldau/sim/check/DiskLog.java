@@ -55,6 +55,17 @@ final class DiskLog implements ReplicaLog {
         return keys;
     }
 
+    /** Passes on every record of the log, valid during the call. */
+    void forEachRecord(Consumer<LogRecord> action) {
+        try (RecordReader reader = new RecordReader(MAX_DECOMPRESSED_BYTES)) {
+            forEach(log.logStartOffset(), log.endOffset(), batch -> {
+                for (RecordIterator records = reader.read(batch); records.hasNext(); ) {
+                    action.accept(records.next());
+                }
+            });
+        }
+    }
+
     private static void addKeys(List<KeyMark> keys, RecordIterator records, long fromOffset, long endOffset) {
         while (records.hasNext()) {
             LogRecord record = records.next();

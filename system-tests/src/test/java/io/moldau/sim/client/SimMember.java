@@ -1,6 +1,7 @@
 package io.moldau.sim.client;
 
 import io.moldau.config.ConsumerConfig;
+import io.moldau.consumer.ConsumeException;
 import io.moldau.consumer.Consumer;
 import io.moldau.consumer.ConsumerRecord;
 import io.moldau.consumer.Consumers;
@@ -11,14 +12,18 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.transport.client.ClientRuntime;
 import io.moldau.sim.World;
+import io.moldau.sim.check.OwnerRules;
 import io.moldau.sim.check.ReadRules;
 import io.moldau.sim.runtime.SimLoop;
 import io.moldau.sim.runtime.SimProcess;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** A member of a group that consumes a topic together with others, and commits as it goes. */
 public final class SimMember {
@@ -36,46 +41,99 @@ public final class SimMember {
     private final RandomGenerator chance;
     private final Consumption consumption;
     private final ReadRules rules;
-    private final Consumer<byte[], byte[]> consumer;
-    private final String topic;
+    private final Set<String> topics;
+    private final @Nullable OwnerRules owners;
+
+    /** A classic consumer, and one of the consumer protocol if the member changes between them. */
+    private final List<Consumer<byte[], byte[]>> consumers = new ArrayList<>();
+
+    /** The index of the one that is subscribed. */
+    private int protocol;
+
+    private Consumer<byte[], byte[]> consumer;
     private boolean restless;
 
     /** @param consumption the records that the members of the group have consumed */
     public SimMember(World world, SimProcess process, String group, String topic, Consumption consumption) {
+        this(world, process, group, Set.of(topic), consumption, "range,cooperative-sticky", null);
+    }
+
+    /**
+     * @param assignor of the classic protocol
+     * @param owners null for a member that stays classic
+     */
+    public SimMember(
+            World world,
+            SimProcess process,
+            String group,
+            Set<String> topics,
+            Consumption consumption,
+            String assignor,
+            @Nullable OwnerRules owners) {
         this.process = process;
         this.user = process.loop("user");
         this.chance = process.newChance();
         this.consumption = consumption;
         this.rules = new ReadRules(process.name(), ReadRules.Gaps.NONE);
-        this.topic = topic;
+        this.topics = topics;
+        this.owners = owners;
         SimLoop loop = process.loop("consumer");
-        this.consumer = Consumers.on(
+        consumers.add(create(
+                world, loop, group, Map.of("partition.assignment.strategy", assignor, "heartbeat.interval.ms", "500")));
+        if (owners != null) {
+            consumers.add(create(world, loop, group, Map.of("group.protocol", "consumer")));
+            protocol = chance.nextInt(consumers.size());
+        }
+        this.consumer = consumers.get(protocol);
+        subscribe();
+    }
+
+    private String clientId(int index) {
+        return process.name() + (index == 0 ? "-classic" : "-consumer");
+    }
+
+    private Consumer<byte[], byte[]> create(World world, SimLoop loop, String group, Map<String, String> ofProtocol) {
+        Map<String, String> settings = new HashMap<>(ofProtocol);
+        if (owners != null) {
+            settings.put("client.id", clientId(consumers.size()));
+        }
+        settings.putAll(Map.of(
+                "bootstrap.servers", world.bootstrap(),
+                "group.id", group,
+                "auto.offset.reset", "earliest",
+                "auto.commit.interval.ms", "200",
+                "session.timeout.ms", "3000",
+                "max.poll.interval.ms", "5000",
+                "request.timeout.ms", "6000",
+                "metadata.max.age.ms", "1000"));
+        return Consumers.on(
                 new ClientRuntime(
                         loop,
                         process.clock(),
                         world.network().transport(process.name(), process, List.of(loop)),
                         process.newChance(),
                         () -> {}),
-                ConsumerConfig.of(Map.ofEntries(
-                        Map.entry("bootstrap.servers", world.bootstrap()),
-                        Map.entry("group.id", group),
-                        Map.entry("auto.offset.reset", "earliest"),
-                        Map.entry("auto.commit.interval.ms", "200"),
-                        Map.entry("session.timeout.ms", "3000"),
-                        Map.entry("heartbeat.interval.ms", "500"),
-                        Map.entry("max.poll.interval.ms", "5000"),
-                        Map.entry("request.timeout.ms", "6000"),
-                        Map.entry("metadata.max.age.ms", "1000"))),
+                ConsumerConfig.of(settings),
                 Deserializers.bytes(),
                 Deserializers.bytes());
-        subscribe();
     }
 
     private void subscribe() {
-        consumer.subscribe(Set.of(topic), new RebalanceListener() {
+        String client = clientId(protocol);
+        consumer.subscribe(topics, new RebalanceListener() {
             @Override
             public void onPartitionsAssigned(Set<TopicPartition> partitions) {
                 rules.onAssigned(partitions);
+                if (owners != null) {
+                    owners.onAssigned(client, partitions);
+                }
+            }
+
+            @Override
+            public void onPartitionsRevoked(Set<TopicPartition> partitions) {
+                if (owners != null) {
+                    owners.onRevoked(client, partitions);
+                }
             }
         });
     }
@@ -131,8 +189,20 @@ public final class SimMember {
             }
         } catch (WakeupException e) {
             // The next poll continues at the same position.
+        } catch (ConsumeException e) {
+            if (protocol == 0 || !e.getMessage().contains("group.version")) {
+                throw e;
+            }
+            changeProtocol();
         }
         scheduleNext();
+    }
+
+    private void changeProtocol() {
+        consumer.unsubscribe();
+        protocol = 1 - protocol;
+        consumer = consumers.get(protocol);
+        subscribe();
     }
 
     private void disturb(int action) {
@@ -145,6 +215,11 @@ public final class SimMember {
             case 6, 7, 8, 9, 10, 11, 12, 13 -> consumer.resume(consumer.paused());
             case 14, 15, 16, 17 -> consumer.wakeup();
             case 18, 19, 20, 21 -> consumer.commitAsync((offsets, failure) -> {});
+            case 22, 23, 24, 25, 26 -> {
+                if (owners != null) {
+                    changeProtocol();
+                }
+            }
             default -> {}
         }
     }

@@ -1,0 +1,68 @@
+package io.moldau.sim.check;
+
+import io.moldau.broker.coordinator.group.GroupShard;
+import io.moldau.broker.coordinator.group.Replays;
+import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
+import io.moldau.broker.coordinator.group.record.StoredGroups;
+import io.moldau.broker.log.Log;
+import io.moldau.protocol.api.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The rules of one group, of either type: a partition has one owner, and the log replays to what is in memory. */
+public final class OwnerRules {
+    private final String group;
+    private final Supplier<Optional<Set<String>>> members;
+    private final Map<TopicPartition, Set<String>> owners = new HashMap<>();
+
+    /** @param members the client ids of the members at the latest coordinator; empty while there is none */
+    public OwnerRules(String group, Supplier<Optional<Set<String>>> members) {
+        this.group = group;
+        this.members = members;
+    }
+
+    /** A client that the coordinator has removed may still believe in its partitions, but cannot commit for them. */
+    public void onAssigned(String client, Set<TopicPartition> partitions) {
+        for (TopicPartition partition : partitions) {
+            Set<String> clients = owners.computeIfAbsent(partition, any -> new TreeSet<>());
+            clients.add(client);
+
+            if (clients.size() > 1) {
+                Set<String> live = members.get().orElse(Set.of());
+                if (live.contains(client)
+                        && clients.stream().filter(live::contains).count() > 1) {
+                    throw Rule.ONE_OWNER.broken("group " + group, partition + " has " + clients);
+                }
+            }
+        }
+    }
+
+    /** A client has given partitions up, or lost them. */
+    public void onRevoked(String client, Set<TopicPartition> partitions) {
+        partitions.forEach(
+                partition -> owners.getOrDefault(partition, new TreeSet<>()).remove(client));
+    }
+
+    /** Replays a coordinator's log as compaction has left it; on its loop. No transaction may have written to it. */
+    public static void checkReplay(Log log, GroupShard coordinator) {
+        GroupRecordFormat format = new GroupRecordFormat();
+        StoredGroups replayed = new StoredGroups();
+        new DiskLog(log).forEachRecord(record -> replayed.replay(format.read(record.key(), record.value())));
+        Map<String, Object> expected = Replays.dump(Replays.stateOf(coordinator));
+        Map<String, Object> found = Replays.dump(replayed);
+        for (String key : Stream.concat(expected.keySet().stream(), found.keySet().stream())
+                .toList()) {
+            if (!Objects.equals(expected.get(key), found.get(key))) {
+                throw Rule.REPLAY_IS_MEMORY.broken(
+                        log.partition(),
+                        key + " is " + expected.get(key) + " in memory and " + found.get(key) + " in the log");
+            }
+        }
+    }
+}
