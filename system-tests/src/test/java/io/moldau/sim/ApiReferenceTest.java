@@ -86,6 +86,9 @@ class ApiReferenceTest {
                 if (!toAll.containsKey(api.id) && toAllOnQuorum.containsKey(api.id)) {
                     remarks.add("listed to Kafka's clients only on a quorum");
                 }
+                if (api == ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS || api == ApiKeys.PUSH_TELEMETRY) {
+                    remarks.add("only with [telemetry](../operate/telemetry.md)");
+                }
                 remarks.addAll(use(Objects.requireNonNull(ApiKey.byId(api.id))));
             }
             if (!api.inScope(ListenerType.ZK_BROKER)) {
@@ -143,7 +146,9 @@ class ApiReferenceTest {
         private final ClusterClient client;
 
         OneBroker(Map<String, String> settings) {
-            world.addBrokers(1, settings);
+            Map<String, String> all = new TreeMap<>(settings);
+            all.put("moldau.telemetry.enable", "true");
+            world.addBrokers(1, all);
             world.runUntil(() -> world.broker(1).broker() != null, TIMEOUT_MS, "the broker serves");
             SimProcess process = new SimProcess("client", world.timeline(), new SimClock(world.timeline()));
             loop = process.loop("client");
