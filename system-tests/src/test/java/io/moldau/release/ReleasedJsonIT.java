@@ -35,12 +35,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,8 @@ class ReleasedJsonIT {
     private void configure(BrokerProcess first) {
         Orders.configure(first);
         first.with("moldau.http.port", Integer.toString(httpPort))
+                .with("group.consumer.max.session.timeout.ms", Integer.toString(Limits.HANG_MS))
+                .with("group.consumer.session.timeout.ms", Integer.toString(Limits.HANG_MS))
                 .with("transaction.partition.verification.enable", "false");
         Orders.leaveStray(first);
     }
@@ -96,6 +100,7 @@ class ReleasedJsonIT {
             groups();
             routes();
         }
+        heldUpGroup();
         measurements();
         damage();
         placement();
@@ -197,6 +202,33 @@ class ReleasedJsonIT {
         commandUntil("\"checkpoint_time\":\"", "coordinator describe");
         command("coordinator log");
         command("top", "--interval", "1");
+    }
+
+    /** A group of the consumer protocol whose first member never releases what the second is to own. */
+    private void heldUpGroup() throws Exception {
+        operator.run("feature raise", "group.version");
+        await().atMost(Limits.HANG).ignoreExceptions().until(() -> joins("first"));
+        commandUntil("\"settled\"", "group describe", "moving");
+        assertThat(joins("second")).isTrue();
+        commandUntil("\"unreleased\":[\"", "group describe", "moving");
+        route("/api/v1/groups/{group}", "moving");
+        route("/api/v1/groups?group={group}", "moving");
+    }
+
+    private boolean joins(String member) throws IOException {
+        var request = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("moving")
+                .setMemberId(member)
+                .setRackId("east")
+                .setRebalanceTimeoutMs(Limits.HANG_MS)
+                .setSubscribedTopicNames(List.of(ORDERS.topic(), PAYMENTS.topic()))
+                .setTopicPartitions(List.of());
+        try (var connection = new DirectConnection(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            return connection
+                    .send(new ConsumerGroupHeartbeatRequest.Builder(request))
+                    .errorCounts()
+                    .containsKey(Errors.NONE);
+        }
     }
 
     private void routes() throws Exception {

@@ -75,7 +75,7 @@ class ConsumerProtocolToolsIT {
                 group.leave();
                 group.removeMembers();
             }
-            // Brokers differ in when they compute the target of a group without members, which --verbose shows.
+            // The newer tool would show the epochs, which depend on when a broker computes an empty target.
             compare(kafka, "3.9.2", "empty", DESCRIPTIONS);
             compare(kafka, NEW, "empty", CHANGES);
             compare(kafka, NEW, "deleted", List.of("--delete --group shop", "--list"));
