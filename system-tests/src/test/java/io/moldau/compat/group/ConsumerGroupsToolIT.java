@@ -181,7 +181,12 @@ class ConsumerGroupsToolIT {
         List<String> expected = outputs(first);
         List<String> outputs = outputs(second);
         for (int i = 0; i < lines.size(); i++) {
-            assertThat(outputs.get(i)).isEqualTo(expected.get(i));
+            if (version.startsWith("4.") && lines.get(i).startsWith("--describe --group unknown")) {
+                // As from Kafka 4: DescribeGroups 6 has an error for it, where older versions show a dead group.
+                assertThat(outputs.get(i)).contains("GroupIdNotFoundException");
+            } else {
+                assertThat(outputs.get(i)).isEqualTo(expected.get(i));
+            }
         }
     }
 

@@ -69,7 +69,7 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                 .groupId(group.groupId())
                 .groupState(Group.DEAD)
                 .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())
-                .errorMessage("there is no classic group " + group.groupId())
+                .errorMessage("the group " + group.groupId() + " does not exist, or is not a classic one")
                 .build();
     }
 
