@@ -42,8 +42,8 @@ final class RebalanceTime {
     private static final int MEMBERS = Integer.getInteger("moldau.members", 1_000);
     private static final int TOPICS = Integer.getInteger("moldau.topics", 10);
     private static final int PARTITIONS_EACH = Integer.getInteger("moldau.partitions", 10_000) / TOPICS;
-    private static final int STARTS = Integer.getInteger("moldau.starts", 1);
-    private static final int CRASHES = Integer.getInteger("moldau.crashes", 3);
+    private static final int STARTS = Integer.getInteger("moldau.starts", 3);
+    private static final int CRASHES = Integer.getInteger("moldau.crashes", 2);
     private static final int HANGS = Integer.getInteger("moldau.hangs", 1);
     private static final int ROUNDS = Integer.getInteger("moldau.rounds", 2);
     private static final int SESSION_MS = Integer.getInteger("moldau.session.ms", 45_000);
@@ -147,6 +147,8 @@ final class RebalanceTime {
     private void run() throws Exception {
         HeartbeatMember.Group group = start(0);
         for (int start = 1; start < STARTS; start++) {
+            onLoop(this::leaveAll);
+            Thread.sleep(IDLE_MS / 2);
             group = start(start);
         }
         for (int hang = 0; hang < HANGS; hang++) {
@@ -171,7 +173,6 @@ final class RebalanceTime {
 
     /** All members of a new group join at once. */
     private HeartbeatMember.Group start(int number) throws Exception {
-        onLoop(this::crashAll);
         Owners owners = new Owners(TOPICS, PARTITIONS_EACH, "range".equals(ASSIGNOR));
         var group = new HeartbeatMember.Group(
                 "group-" + number, loop, topics, topicIds, PARTITIONS_EACH, ASSIGNOR, owners, heartbeats, random);
@@ -297,8 +298,8 @@ final class RebalanceTime {
         return members.remove(random.nextInt(members.size()));
     }
 
-    private void crashAll() {
-        members.forEach(HeartbeatMember::crash);
+    private void leaveAll() {
+        members.forEach(HeartbeatMember::leave);
         members.clear();
     }
 
