@@ -43,6 +43,7 @@ final class OffsetRequests {
                         partitions(member, step),
                         (topic, numbers) -> OffsetCommitRequest.OffsetCommitRequestTopic.builder()
                                 .name(topic)
+                                .topicId(play.stage().id(topic))
                                 .partitions(numbers.stream()
                                         .map(number -> OffsetCommitRequest.OffsetCommitRequestPartition.builder()
                                                 .partitionIndex(number)
