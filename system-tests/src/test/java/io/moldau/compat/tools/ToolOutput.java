@@ -44,6 +44,10 @@ record ToolOutput(List<String> lines, int exitCode) {
             new Rule("(Cannot execute because there is an existing partition assignment\\.).*", "$1"), // advice
             // kafka-consumer-perf-test: MB and records, among rates
             new Rule("^TIME, TIME, ([0-9.]+), [0-9.]+, (\\d+), .*", "$1 MB, $2 records"),
+            // kafka-consumer-groups 4 gets an error for an unknown group from DescribeGroups 6, which Kafka 3.9 lacks
+            new Rule(
+                    "^Error: Executing .*: the group (\\S+) does not exist.*",
+                    "Error: Consumer group '$1' does not exist."),
             new Rule("(errors\\.\\w+Exception): .*", "$1"),
             new Rule("(Error while executing [\\w ]+ command :) .*", "$1"), // the exception is in the next line
             new Rule("^(Could not \\w+ [\\w.]+( to \\d+)?)\\. .*", "$1"),
@@ -77,6 +81,7 @@ record ToolOutput(List<String> lines, int exitCode) {
                         && !line.matches(
                                 ".*(admin-client-network-thread exited|DisconnectException)") // as the tool ends
                         && !line.contains("ERROR Reconfiguration failed") // Log4j 2 has no settings here
+                        && !line.matches("(2> )?(java|Caused by).*GroupIdNotFoundException: the group .*")
                         && !line.matches(OTHER_DEFAULTS))
                 .map(ToolOutput::normalised);
         Step step = Step.of(result.step());
