@@ -37,6 +37,12 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
     /** Clients that ask in an earlier version fail on a feature whose lowest level is 0. */
     private static final int KNOWS_LEVEL_0 = 4;
 
+    /**
+     * The highest epoch for those clients. librdkafka 2.0 skips a byte too few of each tagged field, takes the first
+     * byte of the epoch for a length, and cannot connect unless that is 0.
+     */
+    private static final long MAX_EPOCH_FOR_OLDER = Long.MAX_VALUE >>> Byte.SIZE;
+
     private static final int NO_NODE = -1;
 
     private final Supplier<FinalizedFeatures> features;
@@ -105,11 +111,12 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
         checkDestination(message);
         FinalizedFeatures now = features.get();
         Offer offer = offerWith(now);
+        boolean isOlder = request.header().apiVersion() < KNOWS_LEVEL_0;
         ApiVersionsResponse.Builder response = ApiVersionsResponse.builder()
                 .apiKeys(message.clientSoftwareName().equals(ClientSoftware.NAME) ? offer.toMoldau() : offer.toAll())
-                .finalizedFeaturesEpoch(now.epoch());
+                .finalizedFeaturesEpoch(isOlder ? Math.min(now.epoch(), MAX_EPOCH_FOR_OLDER) : now.epoch());
         if (now.epoch() >= 0) {
-            short lowest = (short) (request.header().apiVersion() < KNOWS_LEVEL_0 ? 1 : 0);
+            short lowest = (short) (isOlder ? 1 : 0);
             response.supportedFeatures(Feature.all().stream()
                     .map(feature -> new SupportedFeatureKey(feature.name(), lowest, (short) feature.highest()))
                     .toList());
