@@ -56,6 +56,9 @@ final class GroupConversions {
     /** How many members leave with one batch. */
     private static final int REMOVALS_PER_BATCH = 20;
 
+    /** These assignors send no data of their own, but librdkafka as the leader returns that of each subscription. */
+    private static final List<String> STICKY = List.of("sticky", "cooperative-sticky");
+
     private final ShardContext context;
     private final ConsumerPorts ports;
     private final Groups groups;
@@ -125,6 +128,8 @@ final class GroupConversions {
 
     private void addMembers(String id, LiveGeneration live, int epoch, List<GroupRecord> records) {
         MetadataImage image = ports.completeImage();
+        StoredGroup last = context.stored().group(id);
+        boolean isSticky = last != null && last.protocol() != null && STICKY.contains(last.protocol());
         try {
             Set<PartitionId> taken = new HashSet<>();
             Map<String, SortedMap<PartitionId, Integer>> assigned = new HashMap<>();
@@ -132,7 +137,7 @@ final class GroupConversions {
                 ConsumerProtocolAssignment assignment =
                         ClassicBytes.assignment(member.stored().assignment());
                 byte[] userData = assignment.userData();
-                if (userData != null && userData.length > 0) {
+                if (userData != null && userData.length > 0 && !isSticky) {
                     throw staysClassic("its assignor sends data of its own, which would be lost");
                 }
                 assigned.put(member.stored().memberId(), claim(ClassicBytes.assigned(assignment, image), taken, epoch));
