@@ -23,7 +23,7 @@ SETTINGS = {
 
 
 class Broker:
-    def __init__(self, number, port, zookeeper, directory):
+    def __init__(self, number, port, zookeeper, directory, more):
         self.number = number
         self.address = "127.0.0.1:%d" % port
         self.log = os.path.join(directory, "broker-%d.out" % number)
@@ -35,7 +35,7 @@ class Broker:
             "zookeeper.connect": zookeeper,
         }
         with open(self.properties, "w") as file:
-            file.writelines("%s=%s\n" % setting for setting in {**own, **SETTINGS}.items())
+            file.writelines("%s=%s\n" % setting for setting in {**own, **SETTINGS, **more}.items())
         self.start()
 
     def start(self):
@@ -54,7 +54,8 @@ class Broker:
 
 
 class Cluster:
-    def __init__(self, first_port, directory):
+    def __init__(self, first_port, directory, more=lambda number: {}):
+        """more gives further settings of the broker with a number."""
         zookeeper = "127.0.0.1:%d" % first_port
         with open(os.path.join(directory, "zookeeper.out"), "w") as log:
             self.zookeeper = subprocess.Popen(
@@ -62,7 +63,7 @@ class Cluster:
                 stdout=log,
                 stderr=subprocess.STDOUT,
             )
-        self.brokers = [Broker(number, first_port + number, zookeeper, directory) for number in (1, 2, 3)]
+        self.brokers = [Broker(number, first_port + number, zookeeper, directory, more(number)) for number in (1, 2, 3)]
         self.bootstrap = ",".join(broker.address for broker in self.brokers)
 
     def is_complete(self):

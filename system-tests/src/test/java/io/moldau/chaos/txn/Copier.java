@@ -23,9 +23,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * offsets of a poll are one transaction. It aborts every tenth and copies its records again. It keeps to the API that
  * kafka-clients 3.9 and 4.3 share.
  *
- * <p>Arguments: transactional id, bootstrap addresses, group, source topic, target topic.
+ * <p>Arguments: transactional id, bootstrap addresses, group, source topic, target topic, and optionally the group protocol.
  */
-final class Copier {
+public final class Copier {
 
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -34,7 +34,7 @@ final class Copier {
     public static void main(String[] args) {
         SplittableRandom random = new SplittableRandom();
         while (true) {
-            try (var consumer = consumer(args[1], args[2]);
+            try (var consumer = consumer(args[1], args[2], args.length > 5 ? args[5] : "classic");
                     var producer = producer(args[1], args[0])) {
                 producer.initTransactions();
                 consumer.subscribe(List.of(args[3]));
@@ -69,6 +69,7 @@ final class Copier {
         producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
         if (commit) {
             TransactionalWriter.commit(producer);
+            System.out.println("copied " + records.count());
         } else {
             producer.flush();
             producer.abortTransaction();
@@ -78,8 +79,8 @@ final class Copier {
         }
     }
 
-    private static KafkaConsumer<String, String> consumer(String bootstrap, String group) {
-        Map<String, Object> settings = Map.of(
+    private static KafkaConsumer<String, String> consumer(String bootstrap, String group, String protocol) {
+        Map<String, Object> settings = new HashMap<>(Map.of(
                 "bootstrap.servers",
                 bootstrap,
                 "group.id",
@@ -90,8 +91,11 @@ final class Copier {
                 false,
                 "isolation.level",
                 "read_committed",
-                "session.timeout.ms",
-                6_000);
+                "group.protocol",
+                protocol));
+        if (protocol.equals("classic")) {
+            settings.put("session.timeout.ms", 6_000);
+        }
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 

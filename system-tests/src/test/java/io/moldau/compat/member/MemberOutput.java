@@ -4,8 +4,7 @@ import java.io.PrintStream;
 import java.util.Collection;
 
 /**
- * The output of a member: a line per assignment, revocation and record, with the time where the order among members
- * matters. {@link GroupHistory} parses it.
+ * The output of a member: a line per assignment, revocation and record, with its time. {@link GroupHistory} parses it.
  */
 record MemberOutput(PrintStream out) {
 
@@ -28,7 +27,7 @@ record MemberOutput(PrintStream out) {
     }
 
     void read(Object partition, long offset) {
-        out.println(READ + " " + partition + " " + offset);
+        out.println(READ + " " + partition + " " + offset + " " + System.currentTimeMillis());
     }
 
     void closing() {
