@@ -108,6 +108,21 @@ class RequestDispatcherTest {
         }
     }
 
+    /** librdkafka 2.0 asks in version 3, and reads the first byte of the epoch as a length. */
+    @Test
+    void theEpochOfTheFeaturesBeginsWithZeroForOlderClients() throws Exception {
+        var dispatcher =
+                new RequestDispatcher(List.of(), () -> new FinalizedFeatures(Long.MAX_VALUE, Map.of()), HEAP_BYTES);
+        byte[] softwareAndNoTags = {0, 2, 'a', 2, '1', 0};
+        try (TestBroker broker = new TestBroker(dispatcher, Map.of());
+                RawClient client = new RawClient(broker.port())) {
+            client.header(API_VERSIONS, 3, 1, 16).raw(softwareAndNoTags).flush();
+            assertThat(read(client.responseBytes(), 3).finalizedFeaturesEpoch()).isEqualTo(0x007f_ffff_ffff_ffffL);
+            client.header(API_VERSIONS, 4, 2, 16).raw(softwareAndNoTags).flush();
+            assertThat(read(client.responseBytes(), 4).finalizedFeaturesEpoch()).isEqualTo(Long.MAX_VALUE);
+        }
+    }
+
     /** A response must not show an older state than one that was sent before it: {@link RequestHandler#isPipelined}. */
     @Test
     void onlyProduceIsPipelined() {

@@ -94,6 +94,15 @@ class GroupConversionsTest extends ConsumerFixture {
     }
 
     @Test
+    void aStickyGroupConvertsWhateverDataItsLeaderReturns() {
+        old.assignor = "cooperative-sticky";
+        old.userData = new byte[] {1};
+        settleAll(List.of(old));
+        settleAll(List.of(old), ann);
+        assertThat(ann.owned).isNotEmpty();
+    }
+
+    @Test
     void anAssignorWithDataOfItsOwnOrThePolicyKeepsAGroupClassic() {
         old.userData = new byte[] {1};
         settleAll(List.of(old));

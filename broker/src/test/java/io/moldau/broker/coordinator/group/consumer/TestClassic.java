@@ -40,6 +40,7 @@ final class TestClassic {
     private final GroupFixture fixture;
     private final boolean cooperative;
     String instanceId;
+    String assignor = "robin";
     byte[] userData;
     String id = "";
     int generation = -1;
@@ -148,7 +149,7 @@ final class TestClassic {
                 .rebalanceTimeoutMs(20_000)
                 .protocolType("consumer")
                 .protocols(List.of(
-                        new JoinGroupRequest.JoinGroupRequestProtocol("robin", Versioned.write(subscription, 1))))
+                        new JoinGroupRequest.JoinGroupRequestProtocol(assignor, Versioned.write(subscription, 1))))
                 .build();
     }
 
@@ -190,7 +191,7 @@ final class TestClassic {
                 .groupInstanceId(instanceId)
                 .generationId(generation)
                 .protocolType("consumer")
-                .protocolName("robin")
+                .protocolName(assignor)
                 .assignments(assignments)
                 .build();
     }
