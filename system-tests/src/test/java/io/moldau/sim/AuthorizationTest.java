@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -217,7 +218,9 @@ class AuthorizationTest {
         Map<ApiKey, List<Integer>> offered = offered(cluster);
         cluster.allowAllBut(Permission.CLUSTER_ACTION, Permission.CREATE_IN_CLUSTER);
         for (Row row : rows()) {
-            if (row.needed().contains("TOPIC") && row.api() != ApiKey.INIT_PRODUCER_ID && row.api() != ApiKey.SCAN) {
+            // These have one error for the whole request.
+            Set<ApiKey> whole = Set.of(ApiKey.INIT_PRODUCER_ID, ApiKey.SCAN, ApiKey.CONSUMER_GROUP_HEARTBEAT);
+            if (row.needed().contains("TOPIC") && !whole.contains(row.api())) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
                 AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? new AuthorizingCluster(1) : cluster;
                 assertThat(asked.ask(row.api(), version, "also=u"))

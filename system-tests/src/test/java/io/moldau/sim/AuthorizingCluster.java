@@ -71,6 +71,8 @@ final class AuthorizingCluster {
                 Map.of(
                         "authorizer.class.name",
                         "kafka.security.authorizer.AclAuthorizer",
+                        "moldau.group.version",
+                        "1",
                         "moldau.rules.interval.ms",
                         Integer.toString(rulesIntervalMs),
                         "default.replication.factor",
