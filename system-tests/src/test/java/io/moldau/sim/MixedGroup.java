@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.GroupStatus;
+import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse;
 import io.moldau.protocol.runtime.Ordered;
 import io.moldau.sim.check.OwnerRules;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A group whose members change between the classic and the consumer protocol at random, so that it converts in both
@@ -51,10 +53,9 @@ final class MixedGroup {
                         .askCoordinator(
                                 group,
                                 (log, shard) -> shard.describeAll().stream()
-                                        .map(GroupStatus::description)
-                                        .filter(described -> described.groupId().equals(group))
-                                        .flatMap(described -> described.members().stream())
-                                        .map(DescribeGroupsResponse.DescribedGroupMember::clientId)
+                                        .filter(status ->
+                                                status.description().groupId().equals(group))
+                                        .flatMap(MixedGroup::clientIds)
                                         .collect(Collectors.toSet())));
     }
 
@@ -81,5 +82,11 @@ final class MixedGroup {
             }));
             checkLater();
         });
+    }
+
+    private static Stream<String> clientIds(GroupStatus group) {
+        return group.consumer() == null
+                ? group.description().members().stream().map(DescribeGroupsResponse.DescribedGroupMember::clientId)
+                : group.consumer().members().stream().map(ConsumerGroupDescribeResponse.Member::clientId);
     }
 }

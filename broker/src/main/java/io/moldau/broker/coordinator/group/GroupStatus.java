@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group at one moment, which may include records that are not replicated yet.
  *
- * @param description with subscriptions and assignments as classic members encode them, whatever the group's type
+ * @param description has members only for a classic group
  * @param generation or the epoch of a group of the consumer protocol
  * @param consumer null for a classic group
  */

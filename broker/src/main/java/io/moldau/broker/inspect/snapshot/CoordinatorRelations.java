@@ -95,7 +95,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 group.protocolType(),
                 group.protocolData().isEmpty() ? null : group.protocolData(),
                 status.generation(),
-                group.members().size(),
+                consumer == null ? group.members().size() : consumer.members().size(),
                 consumer == null ? null : Integer.valueOf(consumer.assignmentEpoch()));
     }
 

@@ -220,7 +220,7 @@ final class ClassicGroup implements Group, Sessions.Listener {
                 .map(member -> new LiveGeneration.LiveMember(
                         member.toStored(member.protocols().get(0).name(), member.assignment()), member.protocols()))
                 .toList();
-        return new LiveGeneration(generation.protocolType(), generation.number(), all);
+        return new LiveGeneration(generation.protocolType(), generation.number(), state instanceof Stable, all);
     }
 
     /** Removes the group from memory. */

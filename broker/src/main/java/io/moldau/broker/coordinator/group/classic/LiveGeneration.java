@@ -8,8 +8,9 @@ import java.util.List;
  * A classic group with members at one moment, also in mid-rebalance, from which a group of another type continues.
  *
  * @param generation the latest one that its members have been told
+ * @param isStable whether no rebalance is in progress
  */
-public record LiveGeneration(String protocolType, int generation, List<LiveMember> members) {
+public record LiveGeneration(String protocolType, int generation, boolean isStable, List<LiveMember> members) {
     /**
      * A member, with the assignment of the last complete rebalance.
      *

@@ -21,7 +21,7 @@ public interface Group {
     /** The id, type, protocol type and state; the cost does not grow with the members. */
     ListedGroup summary();
 
-    /** The summary with the members. */
+    /** The summary with the assignor, and with the members if the group is classic. */
     DescribedGroup describe();
 
     /** The number that grows with each rebalance: the generation of a classic group, or the epoch of another. */

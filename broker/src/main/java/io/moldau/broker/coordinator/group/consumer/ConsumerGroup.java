@@ -340,7 +340,7 @@ final class ConsumerGroup implements Group {
 
     @Override
     public DescribeGroupsResponse.DescribedGroup describe() {
-        return Descriptions.asClassic(id, stored, settings(), ports.image().get());
+        return Descriptions.asClassic(id, stored, settings());
     }
 
     @Override

@@ -68,25 +68,14 @@ final class Descriptions {
                 .build();
     }
 
-    /** The group as DescribeGroups would show it, for readers that treat both types alike. */
+    /** What the group has in common with a classic one, without its members. */
     static DescribeGroupsResponse.DescribedGroup asClassic(
-            String id, StoredConsumerGroup group, ConsumerProtocolConfig settings, MetadataImage image) {
-        List<DescribeGroupsResponse.DescribedGroupMember> members = new ArrayList<>(group.size());
-        new TreeMap<>(group.members())
-                .forEach((memberId, member) -> members.add(new DescribeGroupsResponse.DescribedGroupMember(
-                        memberId,
-                        member.instanceId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        ClassicBytes.subscriptionOf(member),
-                        ClassicBytes.assignmentFor(
-                                member, group.assignment(memberId).partitions(), image))));
+            String id, StoredConsumerGroup group, ConsumerProtocolConfig settings) {
         return DescribeGroupsResponse.DescribedGroup.builder()
                 .groupId(id)
                 .groupState(state(group))
                 .protocolType(ConsumerAssignment.PROTOCOL_TYPE)
                 .protocolData(Targets.assignor(group, settings))
-                .members(members)
                 .build();
     }
 

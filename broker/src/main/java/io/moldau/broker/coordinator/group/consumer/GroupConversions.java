@@ -92,10 +92,11 @@ final class GroupConversions {
         }
         records.add(new TargetEpoch(id, new ConsumerGroupTargetAssignmentMetadataValue(epoch, 0)));
         log.appendInParts(records);
-        // Without a hash the first heartbeat assigns anew, which a group in mid-rebalance needs.
+        // With no hash the first heartbeat assigns anew, which a group in mid-rebalance needs.
+        long hash = live != null && live.isStable() ? hashIfSettled(records) : 0;
         log.append(List.of(
                 new GroupStored(id, StoredGroup.placeholder(context.clock().wallMs())),
-                new Epoch(id, new ConsumerGroupMetadataValue(epoch, 0))));
+                new Epoch(id, new ConsumerGroupMetadataValue(epoch, hash))));
         Group former = groups.find(id);
         if (former != null) {
             groups.remove(id, former);
@@ -108,6 +109,28 @@ final class GroupConversions {
                 epoch,
                 group.stored().size());
         return group;
+    }
+
+    /** The hash of the members' topics; 0 if a cooperative rebalance has freed partitions and not assigned them yet. */
+    private long hashIfSettled(List<GroupRecord> records) {
+        Set<String> topics = new HashSet<>();
+        boolean hasRacks = false;
+        int assigned = 0;
+        for (GroupRecord record : records) {
+            if (record instanceof Subscription member && member.value() != null) {
+                topics.addAll(member.value().subscribedTopicNames());
+                hasRacks |= member.value().rackId() != null;
+            } else if (record instanceof Target target && target.value() != null) {
+                assigned += target.value().size();
+            }
+        }
+        MetadataImage image = ports.completeImage();
+        int partitions = topics.stream()
+                .map(image::topic)
+                .filter(Objects::nonNull)
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
+        return assigned == partitions ? Targets.hash(topics, hasRacks, image) : 0;
     }
 
     private static void checkUpgrade(LiveGeneration live, ConsumerProtocolConfig settings) {

@@ -5,7 +5,7 @@ import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
 
 /**
  * Chooses when a member sends its next heartbeat. The coordinator cannot call a member, so it lets those return early
- * for which it expects news. A stable group of fewer than 100 members has the configured interval.
+ * for which it expects news.
  */
 final class Pace {
     /** For a member that gives up partitions, or waits for them. */
@@ -27,7 +27,9 @@ final class Pace {
             intervalMs = Math.max(HANDOVER_MS, stored.handingOver() / HANDOVERS_PER_MS);
         } else if (group.targets().areOutdated() || group.patterns().isResolving(pattern)) {
             intervalMs = Math.max(HANDOVER_MS, group.targets().pauseLeftMs());
-        } else if (stored.handingOver() > 0 || stored.classicMembers() > 0) {
+        } else if (stored.handingOver() > 0
+                || stored.classicMembers() > 0
+                || group.targets().expectChange()) {
             intervalMs = Math.max(CHANGING_MS, stored.size());
         }
         if (group.targets().hasOddShare(memberId)) {

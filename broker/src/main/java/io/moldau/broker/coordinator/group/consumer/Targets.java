@@ -20,21 +20,29 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a group's targets up with its epoch, and its epoch with the topics. It works only when a member is heard. */
 final class Targets {
-    /** From this many members on, a group is large enough to gather changes, and to have few odd shares. */
+    /** From this many members on, a group can have few odd shares. */
     private static final int LARGE = 100;
 
-    /** A large group pauses a millisecond for each so many members and partitions. */
+    /** From this many members and partitions on, an assignment is worth gathering changes for. */
+    private static final int COSTLY = 1_000;
+
+    /** How long such a group expects further changes after one, as when many members start. */
+    private static final int FOLLOW_UP_MS = 1_000;
+
+    /** Such a group pauses a millisecond for each so many members and partitions. */
     private static final int ASSIGNED_PER_MS = 100;
 
     private final ConsumerGroup group;
     private final StoredConsumerGroup stored;
     private @Nullable Map<String, TopicMetadata> checkedTopics;
     private long pausedUntilMs = Long.MIN_VALUE;
+    private long followUpUntilMs = Long.MIN_VALUE;
 
     /** The number of partitions of nine members in ten of a large group; −1 if there is none. */
     private int commonShare;
@@ -53,7 +61,7 @@ final class Targets {
             return;
         }
         if (!areOutdated() && image.topics() != checkedTopics) {
-            if (hash(image) != stored.topicsHash()) {
+            if (hash(stored, image) != stored.topicsHash()) {
                 group.raiseEpoch(List.of(), "its topics have changed");
             }
             checkedTopics = image.topics();
@@ -73,22 +81,31 @@ final class Targets {
         return nowMs < pausedUntilMs ? pausedUntilMs - nowMs : 0;
     }
 
+    /** Whether a costly assignment is so recent that another is likely. */
+    boolean expectChange() {
+        return group.context().nowMs() < followUpUntilMs;
+    }
+
     /** Whether a member is one of the few with more or fewer partitions than the rest: the next change begins there. */
     boolean hasOddShare(String memberId) {
         return commonShare >= 0 && stored.target(memberId).size() != commonShare;
     }
 
     /** Covers the brokers of the replicas, not their racks: a broker that restarts has no rack for a while. */
-    private long hash(MetadataImage image) {
+    private static long hash(StoredConsumerGroup stored, MetadataImage image) {
+        return hash(stored.topics(), stored.hasRacks(), image);
+    }
+
+    static long hash(Set<String> topics, boolean withReplicas, MetadataImage image) {
         long sum = 0;
-        for (String name : stored.topics()) {
+        for (String name : topics) {
             TopicMetadata topic = image.topic(name);
             if (topic == null) {
                 continue;
             }
             long hash = mix(topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
             hash = mix(hash, topic.partitions().size());
-            if (stored.hasRacks()) {
+            if (withReplicas) {
                 for (PartitionMetadata partition : topic.partitions().values()) {
                     for (int replica : partition.replicas()) {
                         sum += mix(mix(hash, partition.partition()), replica);
@@ -118,14 +135,16 @@ final class Targets {
                 records.add(new Target(group.id(), target.getKey(), target.getValue()));
             }
         }
-        records.add(new Epoch(group.id(), new ConsumerGroupMetadataValue(stored.epoch(), hash(image))));
+        records.add(new Epoch(group.id(), new ConsumerGroupMetadataValue(stored.epoch(), hash(stored, image))));
         // Last, so that the targets are computed again if the log takes only a part of them.
         records.add(new TargetEpoch(
                 group.id(),
                 new ConsumerGroupTargetAssignmentMetadataValue(
                         stored.epoch(), group.context().clock().wallMs())));
-        int gatherMs = stored.size() < LARGE ? 0 : (stored.size() + partitions) / ASSIGNED_PER_MS;
-        pausedUntilMs = group.context().nowMs() + Math.max(gatherMs, settings.assignmentIntervalMs());
+        int work = stored.size() + partitions;
+        long nowMs = group.context().nowMs();
+        pausedUntilMs = nowMs + Math.max(work < COSTLY ? 0 : work / ASSIGNED_PER_MS, settings.assignmentIntervalMs());
+        followUpUntilMs = work < COSTLY ? nowMs : nowMs + FOLLOW_UP_MS;
         group.log().appendInParts(records);
         checkedTopics = image.topics();
         findCommonShare();

@@ -12,6 +12,7 @@ import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.MemberAssignment;
 import io.moldau.broker.coordinator.group.record.PartitionId;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.ConsumerGroupDescribeResponse;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.DescribeGroupsResponse;
@@ -261,8 +262,10 @@ final class GroupModel {
     private Set<String> memberIds() {
         Reply<Set<String>> ids = new Reply<>();
         fixture.loop.call(() -> ids.accept(fixture.shard.describeAll().stream()
-                .flatMap(group -> group.description().members().stream())
-                .map(DescribeGroupsResponse.DescribedGroupMember::memberId)
+                .flatMap(group -> group.consumer() == null
+                        ? group.description().members().stream()
+                                .map(DescribeGroupsResponse.DescribedGroupMember::memberId)
+                        : group.consumer().members().stream().map(ConsumerGroupDescribeResponse.Member::memberId))
                 .collect(Collectors.toSet())));
         return ids.get();
     }

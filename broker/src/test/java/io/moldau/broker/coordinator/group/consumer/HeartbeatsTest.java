@@ -276,4 +276,17 @@ class HeartbeatsTest extends ConsumerFixture {
         assertThat(fixture.deleteGroup()).isEqualTo(ErrorCode.NONE);
         assertThat(Replays.dump(fixture.state)).isEmpty();
     }
+
+    @Test
+    void aGroupWithManyPartitionsGathersChangesAndExpectsMoreAfterOne() {
+        cluster.topic("orders", 2_000);
+        assertThat(ann.follow().intervalMs).isEqualTo(250);
+        bob.follow();
+        assertThat(describe().groupState()).isEqualTo("Assigning");
+        pass(20);
+        settle(ann, bob);
+        assertThat(bob.owned).hasSize(1_000);
+        pass(1_000, ann);
+        assertThat(ann.intervalMs).isEqualTo(INTERVAL_MS);
+    }
 }
