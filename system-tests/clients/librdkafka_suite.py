@@ -97,8 +97,9 @@ def run_suite(library, bootstrap, options):
         "BROKERS": bootstrap,
     }
     with socket.socket() as closed, concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        closed.bind(CLOSED_ADDRESS)
         numbers = options.tests or numbers_of_tests(library)
+        if "0019" in numbers:
+            closed.bind(CLOSED_ADDRESS)
         runs = pool.map(lambda number: run_test(number, library, environment, options), numbers)
         states = [state for run in runs for state in run]
     print("%d passed, %d failed" % (states.count("PASSED"), states.count("FAILED")))
