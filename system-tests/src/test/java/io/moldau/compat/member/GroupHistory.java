@@ -128,7 +128,7 @@ public final class GroupHistory {
                 .toList();
     }
 
-    /** The longest time between two owners of a partition that began after {@code sinceMs}. */
+    /** The longest time between two owners of a partition that ended after {@code sinceMs}. */
     public Stop longestVacancy(long sinceMs) {
         return longest(
                 handovers().stream()
@@ -140,7 +140,7 @@ public final class GroupHistory {
                 sinceMs);
     }
 
-    /** The longest time between two reads of a partition that began after {@code sinceMs}. */
+    /** The longest time between two reads of a partition that ended after {@code sinceMs}. */
     public Stop longestPause(long sinceMs) {
         List<Stop> pauses = new ArrayList<>();
         readTimesMs.forEach((partition, timesMs) -> {
@@ -154,7 +154,7 @@ public final class GroupHistory {
 
     private static Stop longest(List<Stop> stops, long sinceMs) {
         return stops.stream()
-                .filter(stop -> stop.fromMs() >= sinceMs)
+                .filter(stop -> stop.fromMs() + stop.lengthMs() > sinceMs)
                 .max(Comparator.comparingLong(Stop::lengthMs))
                 .orElseThrow();
     }
