@@ -30,9 +30,10 @@ INHERITED = ("PATH", "HOME", "JAVA_HOME", "SUBTESTS", "TEST_DEBUG")
 RESULT = re.compile(r"^\| (\d{4}\w+) +\| +(\w+) \| +([\d.]+)s \|(.*)$", re.MULTILINE)
 
 
-def settings(number):
-    """The cluster that the suite's default scenario describes."""
+def settings(number, scenario):
+    """The cluster that a scenario of the suite describes."""
     return {
+        "auto.create.topics.enable": "true" if scenario == "default" else "false",
         "num.partitions": 4,
         "default.replication.factor": 3,
         "min.insync.replicas": 1,
@@ -67,7 +68,8 @@ def numbers_of_tests(library):
 def run_test(number, library, environment, options):
     """Runs the tests with one number in a process of their own, since a failure may end it. Returns their results."""
     log = os.path.join(RUN, number + ".log")
-    command = ["timeout", str(TEST_LIMIT_S), "./test-runner", "-p1", "-L", "-K", *(["-Q"] if options.quick else [])]
+    command = ["timeout", str(TEST_LIMIT_S), "./test-runner", "-p1", "-L", "-K", "-s", options.scenario]
+    command += ["-Q"] if options.quick else []
     tests = os.path.join(library, "tests")
     with open(log, "w") as output:
         status = subprocess.call(command, cwd=tests, env={**environment, "TESTS": number}, stdout=output, stderr=output)
@@ -114,6 +116,7 @@ def prepare(cluster):
             sys.exit("the brokers did not start; see " + RUN)
         time.sleep(0.5)
     subprocess.run([MOLDAU, "feature", "raise", "group.version", "--bootstrap", cluster.bootstrap], check=True)
+    subprocess.run([MOLDAU, "topic", "create", "first", "--bootstrap", cluster.bootstrap], check=True)
     kcat = ["kcat", "-b", cluster.bootstrap]
     subprocess.run([*kcat, "-P", "-t", "first"], input=b"record\n", check=True, timeout=HANG_S)
     member = [*kcat, "-q", "-G", "first", "-X", "auto.offset.reset=earliest", "-c", "1", "first"]
@@ -125,6 +128,7 @@ def main():
     parser.add_argument("tests", nargs="*", help="numbers of tests, such as 0113 (default: all)")
     parser.add_argument("--bootstrap", help="use these brokers, such as three of Kafka 4, to check a failure")
     parser.add_argument("--protocol", choices=("consumer", "classic"), default="consumer")
+    parser.add_argument("--scenario", choices=("default", "noautocreate"), default="default", help="each has its tests")
     parser.add_argument("--jobs", type=int, default=4, help="tests at a time")
     parser.add_argument("--patience", type=float, default=2, help="factor for the tests' timeouts")
     parser.add_argument("--quick", action="store_true", help="the suite's quick mode, with fewer cases")
@@ -136,7 +140,7 @@ def main():
         return run_suite(library, options.bootstrap, options)
     os.environ["LOG_DIR"] = os.path.join(RUN, "logs")
     with subprocess.Popen([os.path.join(HERE, "ports.py")], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as ports:
-        cluster = Cluster(int(ports.stdout.readline()), RUN, settings)
+        cluster = Cluster(int(ports.stdout.readline()), RUN, lambda number: settings(number, options.scenario))
         try:
             prepare(cluster)
             return run_suite(library, cluster.bootstrap, options)
