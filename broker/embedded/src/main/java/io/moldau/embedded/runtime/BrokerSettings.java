@@ -1,6 +1,7 @@
 package io.moldau.embedded.runtime;
 
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.Feature;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.embedded.EmbeddedCluster;
 import io.moldau.embedded.Security;
@@ -54,6 +55,7 @@ final class BrokerSettings {
         shared.put("transaction.state.log.min.isr", "1");
         shared.put("group.initial.rebalance.delay.ms", "0");
         shared.put(TopicCreationConfig.GROW, "true");
+        shared.put(Feature.GROUPS.key(), "1");
         shared.put("replica.lag.time.max.ms", "10000");
         shared.put("log.index.size.max.bytes", "1048576");
         shared.put("log.cleaner.dedupe.buffer.size", "4194304");
