@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ public final class KraftBroker implements AutoCloseable {
         List<String> jvmOptions = List.of("-Xmx512m");
         format(directory, file, jvmOptions, Uuid.randomUuid());
         JavaProcess process = launch(directory, file, jvmOptions);
-        Readiness.await(new InetSocketAddress("127.0.0.1", port), process, Limits.HANG);
+        Readiness.await(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), process, Limits.HANG);
         return new KraftBroker(address, process);
     }
 
@@ -74,12 +75,18 @@ public final class KraftBroker implements AutoCloseable {
      */
     public static Map<String, String> roles(int id, String listeners, String controller, String voters) {
         return Map.of(
-                "node.id", Integer.toString(id),
-                "listeners", listeners + ",CONTROLLER://" + controller,
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT",
-                "process.roles", "broker,controller",
-                "controller.listener.names", "CONTROLLER",
-                "controller.quorum.voters", voters);
+                "node.id",
+                Integer.toString(id),
+                "listeners",
+                listeners + ",CONTROLLER://" + controller,
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT",
+                "process.roles",
+                "broker,controller",
+                "controller.listener.names",
+                "CONTROLLER",
+                "controller.quorum.voters",
+                voters);
     }
 
     /** Formats a node's log directories, which KRaft needs before its first start. */

@@ -9,6 +9,7 @@ import io.moldau.protocol.message.UpdateMetadataResponse;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -31,7 +32,7 @@ public final class MetadataCache {
     private final List<BiConsumer<UpdateMetadataRequest, MetadataImage>> updateListeners = new ArrayList<>();
     private final ImageWaiters waiters;
     private volatile MetadataImage image = MetadataImage.EMPTY;
-    private volatile long topicsCreated;
+    private final AtomicLong topicsCreated = new AtomicLong();
     private boolean expectsTopics;
     private volatile long brokerEpoch = -1;
 
@@ -59,7 +60,7 @@ public final class MetadataCache {
 
     /** A number that grows after the image has got a topic with a new name. Any thread. */
     public long topicsCreated() {
-        return topicsCreated;
+        return topicsCreated.get();
     }
 
     /**
@@ -182,7 +183,7 @@ public final class MetadataCache {
             MetadataImage next = complete(before.with(request), request);
             image = next;
             if (request.topicStates().stream().anyMatch(topic -> before.topic(topic.topicName()) == null)) {
-                topicsCreated = topicsCreated + 1;
+                topicsCreated.incrementAndGet();
             }
             List<String> deleted = deleted(request, before, next);
             if (!deleted.isEmpty()) {

@@ -20,7 +20,11 @@ public final class ClientMetrics {
     private volatile long dropped;
     private long bytes;
 
-    /** @param atMs the wall time of its arrival */
+    /**
+     * The latest values of one client.
+     *
+     * @param atMs the wall time of their arrival
+     */
     public record Push(Client client, long atMs, List<Series> series) {
 
         /** Counts the client's id with each series, as /metrics repeats it. */

@@ -64,6 +64,7 @@ public record ConsumerGroupConfig(
      * @deprecated use {@link ConsumerConfig#of}
      */
     @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be one more dependency
     public ConsumerGroupConfig(
             String groupId,
             @Nullable String instanceId,

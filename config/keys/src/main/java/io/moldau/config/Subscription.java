@@ -69,7 +69,11 @@ public final class Subscription {
         return intervalMs;
     }
 
-    /** @param client gives the value of a selector such as {@code client_id}, or null if the client has none */
+    /**
+     * Whether a client meets all conditions.
+     *
+     * @param client gives the value of a selector such as {@code client_id}, or null if the client has none
+     */
     public boolean matches(Function<String, @Nullable String> client) {
         return match.stream().allMatch(each -> each.matches(client.apply(each.selector())));
     }

@@ -53,7 +53,9 @@ public final class OwnerRules {
     public static void checkReplay(Log log, GroupShard coordinator) {
         GroupRecordFormat format = new GroupRecordFormat();
         StoredGroups replayed = new StoredGroups();
-        new DiskLog(log).forEachRecord(record -> replayed.replay(format.read(record.key(), record.value())));
+        new DiskLog(log)
+                .forEachRecord(record -> replayed.replay(
+                        Objects.requireNonNull(format.read(Objects.requireNonNull(record.key()), record.value()))));
         Map<String, Object> expected = Replays.dump(Replays.stateOf(coordinator));
         Map<String, Object> found = Replays.dump(replayed);
         for (String key : Stream.concat(expected.keySet().stream(), found.keySet().stream())

@@ -190,7 +190,7 @@ public final class SimMember {
         } catch (WakeupException e) {
             // The next poll continues at the same position.
         } catch (ConsumeException e) {
-            if (protocol == 0 || !e.getMessage().contains("group.version")) {
+            if (protocol == 0 || !String.valueOf(e.getMessage()).contains("group.version")) {
                 throw e;
             }
             changeProtocol();

@@ -9,8 +9,10 @@ import io.moldau.sim.World;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.NullUnmarked;
 
 /** A coordinator changes a group of the consumer protocol in its memory alone. */
+@NullUnmarked
 public final class SkipsTheJournal implements Plant {
     private static final String GROUP = "shop";
 

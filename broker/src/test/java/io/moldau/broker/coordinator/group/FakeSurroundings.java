@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.NullUnmarked;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.IntTreePMap;
 
 /** The topics, brokers, feature level and settings that a group coordinator sees. */
+@NullUnmarked
 public final class FakeSurroundings {
     public static final int SESSION_MS = 45_000;
     public static final int INTERVAL_MS = 5_000;

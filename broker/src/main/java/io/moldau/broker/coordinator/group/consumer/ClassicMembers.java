@@ -165,7 +165,7 @@ public final class ClassicMembers {
         ClassicMemberMetadata own = check(group, memberId, request.groupInstanceId(), request.generationId());
         String type = request.protocolType();
         String name = request.protocolName();
-        boolean matches = type == null || name == null
+        boolean matches = (type == null || name == null)
                 ? version < SyncGroupRequest.PROTOCOL_NAME_SINCE
                 : type.equals(ConsumerAssignment.PROTOCOL_TYPE)
                         && name.equals(own.supportedProtocols().get(0).name());

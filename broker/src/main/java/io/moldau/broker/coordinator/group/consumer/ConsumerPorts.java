@@ -38,7 +38,11 @@ public record ConsumerPorts(
         return now.epoch() >= 0 && now.level(Feature.GROUPS) == 0;
     }
 
-    /** @throws ApiException UNSUPPORTED_VERSION if the feature is off, which ends a consumer; else one that it retries */
+    /**
+     * Requires that the feature is in force.
+     *
+     * @throws ApiException UNSUPPORTED_VERSION if it is off, which ends a consumer; else an error that it retries
+     */
     public void requireOn() {
         if (isOff()) {
             throw new ApiException(

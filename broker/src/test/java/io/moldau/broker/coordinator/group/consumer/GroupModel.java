@@ -28,12 +28,14 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * One run of a coordinator alone, on a seed: members of both protocols come, go, crash and lose responses, while the
  * log lags, refuses, is compacted and fails over, topics change and the feature goes off. It tries far more orders of
  * events than the simulation of whole clusters can.
  */
+@NullUnmarked
 final class GroupModel {
     private static final int STEPS = 1_500;
     private static final List<List<String>> SUBSCRIPTIONS =

@@ -18,11 +18,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The faults that Kafka and others have had with the consumer protocol. AssignorsTest has the unstable assignor. */
+@NullUnmarked
 class PitfallsTest extends ConsumerFixture {
     /** Ann has been told to give three partitions to Bob, and still has them. */
     private void beginRevocation() {

@@ -26,8 +26,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullUnmarked;
 
 /** A classic consumer of the topic orders, which assigns round robin when it leads. Each step is one request. */
+@NullUnmarked
 final class TestClassic {
     static final int CLASSIC_SESSION_MS = 10_000;
 

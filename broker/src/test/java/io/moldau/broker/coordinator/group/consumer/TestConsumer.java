@@ -17,8 +17,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.NullUnmarked;
 
 /** A member of the consumer protocol. Like Kafka's, it sends all fields only when it joins or after an error. */
+@NullUnmarked
 final class TestConsumer implements MemberClient {
     static final int REBALANCE_MS = 60_000;
 

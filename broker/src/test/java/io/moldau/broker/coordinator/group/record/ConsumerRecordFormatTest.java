@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The stored samples of the consumer protocol's records, as 0.5.0 writes them; every later release must read them. */
+@NullUnmarked
 class ConsumerRecordFormatTest {
     private static final PartitionId FIRST = new PartitionId(new Uuid(1, 2), 0);
     private static final PartitionId SECOND = new PartitionId(new Uuid(1, 2), 5);
