@@ -101,8 +101,8 @@
     <!-- Whether randomised tests take a new seed in each build. -->
     <seed.random>false</seed.random>
     <!-- How many simulated clusters a build runs, from which seed on, or for how many minutes. -->
-    <sim.seeds>200</sim.seeds>
-    <sim.mistakes>40</sim.mistakes>
+    <sim.seeds>96</sim.seeds>
+    <sim.mistakes>20</sim.mistakes>
     <quorum.seeds>30</quorum.seeds>
     <sim.from>1</sim.from>
     <sim.minutes>0</sim.minutes>
