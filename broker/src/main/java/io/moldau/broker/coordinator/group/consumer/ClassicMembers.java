@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -43,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClassicMembers {
     /** Classic members choose their interval, and this is the default of Kafka's clients. */
-    private static final int USUAL_INTERVAL_MS = 3_000;
+    static final int USUAL_INTERVAL_MS = 3_000;
+
+    /** For so long after a leave, slow members leave the free partitions to a successor. */
+    private static final int SUCCESSOR_MS = 1_000;
 
     private final ShardContext context;
     private final Groups groups;
@@ -95,25 +97,10 @@ public final class ClassicMembers {
         boolean resubscribed =
                 group.subscribe(memberId, member, isNew && instanceId != null ? stored.memberOf(instanceId) : null);
         group.targets().update();
-        int generation = group.reconcile(memberId, owned, resubscribed).epoch();
-        group.liveness().expect(memberId, USUAL_INTERVAL_MS);
-        group.liveness().onStep(memberId);
-        group.liveness().awaitStep(memberId, call.rebalanceTimeoutMs());
-        String protocol = conversions.downgradeIfStable(group)
-                ? Objects.requireNonNull(context.stored().group(group.id())).protocol()
-                : request.protocols().get(0).name();
-        context.journal().awaitReplicated(error -> {
-            if (error == ErrorCode.NONE) {
-                call.answer(JoinGroupResponse.builder()
-                        .generationId(generation)
-                        .protocolType(ConsumerAssignment.PROTOCOL_TYPE)
-                        .protocolName(protocol)
-                        .memberId(memberId)
-                        .build());
-            } else {
-                call.refuse(error);
-            }
-        });
+        boolean hadNothing =
+                owned.isEmpty() && stored.assignment(memberId).assigned().isEmpty();
+        group.reconcile(memberId, owned, resubscribed);
+        new ClassicJoin(group, groups, conversions, call, memberId).answer(hadNothing);
     }
 
     private ConsumerGroupMemberMetadataValue admit(ConsumerGroup group, JoinCall call) {
@@ -228,6 +215,7 @@ public final class ClassicMembers {
         String memberId = request.memberId();
         StoredConsumerGroup stored = group.stored();
         check(group, memberId, request.groupInstanceId(), request.generationId());
+        boolean isSlow = group.liveness().onClassicHeartbeat(memberId);
         group.renew(memberId);
         if (stored.classicMembers() == stored.size()) {
             // No other heartbeat would notice a change.
@@ -237,20 +225,17 @@ public final class ClassicMembers {
             }
         }
         MemberAssignment held = stored.assignment(memberId);
-        boolean mustJoin = held.epoch() < stored.targetEpoch()
+        // What a slow member takes, it also hands over slowly.
+        boolean standsBack = isSlow && group.liveness().hasForgottenWithin(SUCCESSOR_MS);
+        boolean mustJoin = (held.epoch() < stored.targetEpoch() && !standsBack)
                 || held.state() == State.REVOKING
-                || (held.state() == State.WAITING && isAllReleased(stored, memberId, held));
+                || (held.state() == State.WAITING && stored.isReleasedFor(memberId));
         if (mustJoin) {
             group.liveness().awaitStep(memberId, group.member(memberId).rebalanceTimeoutMs());
             return ErrorCode.REBALANCE_IN_PROGRESS;
         }
         group.liveness().expect(memberId, USUAL_INTERVAL_MS);
         return ErrorCode.NONE;
-    }
-
-    private static boolean isAllReleased(StoredConsumerGroup stored, String memberId, MemberAssignment held) {
-        return stored.target(memberId).stream()
-                .allMatch(each -> held.assigned().containsKey(each) || !stored.isHeld(each));
     }
 
     /** Handles LeaveGroup, with which an administrator may also remove members of the consumer protocol. */

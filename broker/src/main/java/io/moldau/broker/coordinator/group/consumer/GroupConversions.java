@@ -204,9 +204,12 @@ final class GroupConversions {
         }
     }
 
-    /** Removes members, given by id with the reason. A group whose other members are all classic becomes classic. */
+    /** Removes members, given by id with the reason. A group whose other members are all classic becomes classic. That stops
+     * it for a rebalance, so one with slow members first hands the free partitions over, and converts when it is stable. */
     void remove(ConsumerGroup group, Map<String, String> leaving) {
-        if (mayDowngrade(group, leaving.keySet()) && tryDowngrade(group, leaving)) {
+        if (mayDowngrade(group, leaving.keySet())
+                && !group.liveness().hasSlowMembers()
+                && tryDowngrade(group, leaving)) {
             return;
         }
         Map<String, String> batch = new LinkedHashMap<>();

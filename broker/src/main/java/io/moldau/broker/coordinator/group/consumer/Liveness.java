@@ -25,7 +25,12 @@ final class Liveness {
     /** How many members the loop checks per millisecond on average, at most. */
     private static final int CHECKS_PER_MS = 100;
 
+    /** A classic member whose heartbeats are further apart is slow. */
+    private static final int SLOW_MS = 1_000;
+
     private static final class Session {
+        long renewedMs;
+        boolean isSlow;
         long endMs;
         long dueMs;
         long stepDeadlineMs = NEVER;
@@ -41,6 +46,7 @@ final class Liveness {
     private Loop.@Nullable Timer timer;
     private long timerDueMs = NEVER;
     private long nextCheckMs = Long.MIN_VALUE;
+    private long forgottenMs = Long.MIN_VALUE;
 
     /** @param onExpired receives the reason by member id, again and again until they are {@linkplain #forget forgotten} */
     Liveness(ShardContext context, Consumer<Map<String, String>> onExpired) {
@@ -51,10 +57,28 @@ final class Liveness {
     /** Starts a member's session again. The member is here now, so it is due before all others. */
     void renew(String memberId, int sessionTimeoutMs) {
         Session session = sessions.computeIfAbsent(memberId, any -> new Session());
-        session.dueMs = context.nowMs();
+        session.renewedMs = context.nowMs();
+        session.dueMs = session.renewedMs;
         session.endMs = session.dueMs + sessionTimeoutMs;
         session.disconnectedEndMs = NEVER;
         watch(session.endMs);
+    }
+
+    /** Notes a classic member's heartbeat, before its session is renewed; true if the member has proved slow. */
+    boolean onClassicHeartbeat(String memberId) {
+        Session session = session(memberId);
+        session.isSlow |= context.nowMs() - session.renewedMs > SLOW_MS;
+        return session.isSlow;
+    }
+
+    /** Whether a classic member takes so long to hear of a change that a rebalance would be felt. */
+    boolean hasSlowMembers() {
+        return sessions.values().stream().anyMatch(session -> session.isSlow);
+    }
+
+    /** Whether a member has gone within the last {@code ms}. */
+    boolean hasForgottenWithin(int ms) {
+        return forgottenMs > context.nowMs() - ms;
     }
 
     /** Notes when a member that was just renewed will send its next heartbeat. */
@@ -104,6 +128,7 @@ final class Liveness {
 
     void forget(String memberId) {
         sessions.remove(memberId);
+        forgottenMs = context.nowMs();
     }
 
     private void watch(long deadlineMs) {

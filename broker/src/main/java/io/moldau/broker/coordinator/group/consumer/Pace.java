@@ -27,7 +27,7 @@ final class Pace {
             intervalMs = Math.max(HANDOVER_MS, stored.handingOver() / HANDOVERS_PER_MS);
         } else if (group.targets().areOutdated() || group.patterns().isResolving(pattern)) {
             intervalMs = Math.max(HANDOVER_MS, group.targets().pauseLeftMs());
-        } else if (stored.handingOver() > 0
+        } else if (!stored.isStable()
                 || stored.classicMembers() > 0
                 || group.targets().expectChange()) {
             intervalMs = Math.max(CHANGING_MS, stored.size());

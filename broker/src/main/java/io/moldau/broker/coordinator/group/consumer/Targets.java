@@ -164,6 +164,10 @@ final class Targets {
         long dueInMs = held.epoch() == MemberAssignment.LEFT
                 ? Long.MAX_VALUE
                 : group.liveness().dueInMs(id);
+        if (member.classicMemberMetadata() != null && dueInMs != Long.MAX_VALUE) {
+            // It would be as slow to give a partition back.
+            dueInMs += ClassicMembers.USUAL_INTERVAL_MS;
+        }
         return new Candidate(
                 id, topics, member.rackId(), dueInMs, held.assigned().keySet());
     }

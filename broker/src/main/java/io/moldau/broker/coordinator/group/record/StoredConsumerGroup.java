@@ -188,6 +188,12 @@ public final class StoredConsumerGroup {
         return holders.containsKey(partition);
     }
 
+    /** Whether no other member holds a partition of this one's target. */
+    public boolean isReleasedFor(String memberId) {
+        MemberAssignment held = assignment(memberId);
+        return target(memberId).stream().allMatch(each -> held.heldSince(each) != null || !isHeld(each));
+    }
+
     /** The sorted topics that match a pattern; null until it is resolved. */
     public @Nullable List<String> matches(String pattern) {
         ConsumerGroupRegularExpressionValue resolved = matches.get(pattern);

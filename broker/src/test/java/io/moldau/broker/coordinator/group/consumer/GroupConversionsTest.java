@@ -217,4 +217,67 @@ class GroupConversionsTest extends ConsumerFixture {
         assertThat(old.owned).isEmpty();
         assertThat(bob.owned).isEmpty();
     }
+
+    /** Lets time pass while classic members send a heartbeat every three seconds, as they do by default. */
+    private void passSlowly(int rounds, List<TestClassic> classics, TestConsumer... others) {
+        for (int round = 0; round < rounds; round++) {
+            pass(3_000, others);
+            classics.forEach(TestClassic::follow);
+            Stream.of(others).forEach(TestConsumer::follow);
+        }
+    }
+
+    @Test
+    void aClassicNewcomerIsAnsweredWhenItsPartitionsAreFree() {
+        ann.follow();
+        assertThat(old.follow().isWaiting()).isTrue();
+        fixture.scheduler.advance(200);
+        ann.follow();
+        fixture.scheduler.advance(25);
+
+        old.receive();
+
+        assertThat(old.step().owned).hasSize(3);
+    }
+
+    @Test
+    void aHeldNewcomerIsAnsweredInTheEndAlsoByACoordinatorThatHasStopped() {
+        ann.follow();
+        old.follow();
+        fixture.scheduler.advance(750);
+        assertThat(old.follow().isSettled()).isTrue();
+        assertThat(old.owned).isEmpty();
+
+        older.follow();
+        fixture.failOver();
+        fixture.scheduler.advance(25);
+        older.receive();
+        assertThat(older.lastError).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+
+    @Test
+    void slowMembersLeaveTheLastNewMembersPartitionsToItsSuccessorAndConvertWithoutAStop() {
+        settleAll(List.of(old), ann);
+        passSlowly(2, List.of(old), ann);
+        Set<PartitionId> freed = Set.copyOf(ann.owned);
+        Set<PartitionId> kept = Set.copyOf(old.owned);
+        ann.leave(-1);
+        assertThat(old.follow().owned).isEqualTo(kept);
+
+        assertThat(older.follow().owned).isEqualTo(freed);
+        passSlowly(2, List.of(old, older));
+
+        assertThat(listed()).isEqualTo("classic Stable");
+        assertThat(old.owned).isEqualTo(kept);
+    }
+
+    @Test
+    void slowMembersTakeOverIfNoSuccessorComes() {
+        settleAll(List.of(old), ann);
+        passSlowly(2, List.of(old), ann);
+        ann.leave(-1);
+        passSlowly(2, List.of(old));
+        assertThat(old.owned).hasSize(6);
+        assertThat(listed()).isEqualTo("classic Stable");
+    }
 }

@@ -10,6 +10,7 @@ import io.moldau.broker.coordinator.group.Replays;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,7 @@ class HeartbeatsTest extends ConsumerFixture {
 
         assertThat(all[70].follow().owned).hasSize(3);
         assertThat(all[0].follow().owned).hasSize(3);
+        settle(Arrays.copyOf(all, 119));
         assertThat(all[0].intervalMs).isEqualTo(INTERVAL_MS / 10);
         assertThat(all[1].follow().intervalMs).isEqualTo(INTERVAL_MS);
     }
