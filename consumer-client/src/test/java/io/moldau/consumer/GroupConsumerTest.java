@@ -581,8 +581,19 @@ class GroupConsumerTest {
     }
 
     @Test
-    void saysWhatToDoIfTheBrokerLacksTheConsumerProtocol() {
+    void usesTheClassicProtocolIfTheBrokerLacksTheOther() {
+        onLoop(() -> fill(0, 2));
         try (Consumer<String, String> consumer = consumer("group.protocol", "consumer")) {
+            consumer.subscribe(List.of("t"));
+            pollUntil(consumer, () -> consumer.assignment().size() == 2);
+            consumer.commitSync(LONG);
+            assertThat(consumer.groupMetadata().generationId()).isPositive();
+        }
+    }
+
+    @Test
+    void saysWhatToDoIfTheBrokerLacksTheConsumerProtocolAndTheSettingsDoNotSuitClassic() {
+        try (Consumer<String, String> consumer = consumer("group.protocol", "consumer", "heartbeat.interval.ms", "60000")) {
             consumer.subscribe(List.of("t"));
             assertThatThrownBy(() -> consumer.poll(LONG))
                     .isInstanceOf(ConsumeException.class)

@@ -29,7 +29,8 @@ public final class ConsumerGroup {
     private final boolean cooperative;
     private final CoordinatorClient coordinator;
     private final SubscribedTopics topics;
-    private final Membership membership;
+    private final Membership classic;
+ private Membership membership;
     private final Offsets offsets;
     private final PollDeadline polls;
     private final Consumer<GroupEvent> events;
@@ -65,19 +66,19 @@ public final class ConsumerGroup {
                 consumer.client().metadataMaxAgeMs(),
                 config.excludeInternalTopics(),
                 this::onTopicsChanged);
+        this.classic = new GroupMembership(config, client, coordinator, backoff, new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs), events, topics);
         this.membership = config.protocol() == ConsumerGroupConfig.Protocol.CONSUMER
-                ? new HeartbeatMembership(consumer, client, coordinator, clock, random, backoff, topics, events)
-                : new GroupMembership(
-                        config,
-                        client,
-                        coordinator,
-                        backoff,
-                        new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs),
-                        events,
-                        topics);
-        this.offsets = new Offsets(config, coordinator, membership, client.loop(), backoff, requestTimeoutMs);
-        this.polls = new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), membership::onPollExceeded);
+                ? new HeartbeatMembership(consumer, client, coordinator, clock, random, backoff, topics, events, this::fallBack)
+                : classic;
+        this.offsets = new Offsets(config, coordinator, () -> membership, client.loop(), backoff, requestTimeoutMs);
+        this.polls = new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), () -> membership.onPollExceeded());
         client.onMetadata(this::reportDenied);
+    }
+
+    /** Programs from before 0.5.0 may set {@code group.protocol=consumer}, and rely on brokers without it. */
+    private void fallBack(TopicSelection selection) {
+        membership = classic;
+        classic.subscribe(selection);
     }
 
     /** A denied topic has no partitions to assign: without an error its consumer would wait forever. */

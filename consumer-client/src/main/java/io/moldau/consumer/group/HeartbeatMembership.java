@@ -55,7 +55,8 @@ final class HeartbeatMembership implements Membership {
     private final Backoff backoff;
     private final SubscribedTopics subscribed;
     private final Consumer<GroupEvent> events;
-    private final HeartbeatMessages messages;
+    private final Consumer<TopicSelection> fallBack;
+ private final HeartbeatMessages messages;
     private final TopicNames names;
 
     private State state = State.NOT_SUBSCRIBED;
@@ -72,6 +73,10 @@ final class HeartbeatMembership implements Membership {
     /** Whether a join has been sent and no leave since. */
     private boolean mayBeListed;
 
+    /** Whether a coordinator has ever accepted a heartbeat. */
+    private boolean hasJoined;
+
+    private @Nullable TopicSelection selected;
     private Topics topics = Topics.NONE;
 
     /** The subscription, if the coordinator resolves it. */
@@ -85,15 +90,16 @@ final class HeartbeatMembership implements Membership {
     private Loop.@Nullable Timer nextHeartbeat;
     private Loop.@Nullable Timer sessionEnd;
 
-    HeartbeatMembership(
-            ConsumerConfig consumer,
+    /** @param fallBack takes the subscription over if the first coordinator does not offer this protocol */
+ HeartbeatMembership(ConsumerConfig consumer,
             ClusterClient client,
             CoordinatorClient coordinator,
             Clock clock,
             RandomGenerator random,
             Backoff backoff,
             SubscribedTopics subscribed,
-            Consumer<GroupEvent> events) {
+            Consumer<GroupEvent> events, Consumer<TopicSelection> fallBack) {
+ this.fallBack = fallBack;
         int requestTimeoutMs = consumer.client().requestTimeoutMs();
         this.config = Objects.requireNonNull(consumer.group());
         this.loop = client.loop();
@@ -181,6 +187,7 @@ final class HeartbeatMembership implements Membership {
 
     @Override
     public void subscribe(TopicSelection selection) {
+ selected = selection;
         if (state == State.REFUSED) {
             become(State.NOT_SUBSCRIBED);
         }
@@ -300,6 +307,7 @@ final class HeartbeatMembership implements Membership {
             LOG.info("group {}: {} joined in epoch {}", config.groupId(), memberId, response.memberEpoch());
         }
         epoch = response.memberEpoch();
+ hasJoined = true;
         failures = 0;
         sending = false;
         cancel(sessionEnd);
@@ -349,6 +357,10 @@ final class HeartbeatMembership implements Membership {
                 // To a join it means that the id belongs to a group that cannot be converted.
                 || (error == ErrorCode.GROUP_ID_NOT_FOUND && epoch != JOINING)) {
             becomeLost(error.message());
+        } else if (error == ErrorCode.UNSUPPORTED_VERSION && !hasJoined && selected != null && config.heartbeatIntervalMs() < config.sessionTimeoutMs()) {
+            LOG.warn("group {}: uses the classic protocol, because its coordinator does not offer group.protocol=consumer", config.groupId());
+            become(State.NOT_SUBSCRIBED);
+            fallBack.accept(selected);
         } else {
             becomeRefused(error, detail);
         }

@@ -1,5 +1,6 @@
 package io.moldau.consumer.group;
 
+import java.util.function.Supplier;
 import io.moldau.config.ConsumerGroupConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -24,7 +25,7 @@ final class Offsets {
 
     private final ConsumerGroupConfig config;
     private final CoordinatorClient coordinator;
-    private final Membership membership;
+    private final Supplier<Membership> membership;
     private final Loop loop;
     private final Backoff backoff;
     private final int requestTimeoutMs;
@@ -32,7 +33,7 @@ final class Offsets {
     Offsets(
             ConsumerGroupConfig config,
             CoordinatorClient coordinator,
-            Membership membership,
+            Supplier<Membership> membership,
             Loop loop,
             Backoff backoff,
             int requestTimeoutMs) {
@@ -54,10 +55,10 @@ final class Offsets {
             BooleanSupplier mayRetry,
             CommitListener listener,
             int attempt) {
-        MemberIdentity identity = membership.identity();
-        boolean manuallyAssigned = !membership.isSubscribed();
-        int tenure = membership.tenure();
-        if (membership.isJoining()) {
+        MemberIdentity identity = membership.get().identity();
+        boolean manuallyAssigned = !membership.get().isSubscribed();
+        int tenure = membership.get().tenure();
+        if (membership.get().isJoining()) {
             listener.onCommitted(failure(ErrorCode.REBALANCE_IN_PROGRESS));
             return;
         }
@@ -95,7 +96,7 @@ final class Offsets {
                     }
 
                     private void retry() {
-                        if (tenure == membership.tenure()) {
+                        if (tenure == membership.get().tenure()) {
                             commit(offsets, mayRetry, listener, attempt + 1);
                         } else {
                             listener.onCommitted(failure(ErrorCode.ILLEGAL_GENERATION));
@@ -112,7 +113,7 @@ final class Offsets {
 
     /** An epoch is stale if a heartbeat has overtaken the request; its response has usually brought the new one. */
     private long retryDelayMs(ErrorCode error, MemberIdentity sent, int attempt) {
-        boolean newerEpoch = error == ErrorCode.STALE_MEMBER_EPOCH && !sent.equals(membership.identity());
+        boolean newerEpoch = error == ErrorCode.STALE_MEMBER_EPOCH && !sent.equals(membership.get().identity());
         return newerEpoch ? 1 : Math.max(1, backoff.delayMs(attempt));
     }
 
@@ -126,8 +127,8 @@ final class Offsets {
                 || error == ErrorCode.ILLEGAL_GENERATION
                 || error == ErrorCode.FENCED_INSTANCE_ID
                 || error == ErrorCode.FENCED_MEMBER_EPOCH;
-        if (expelled && identity.isMember() && identity.equals(membership.identity())) {
-            membership.onExpelled(error);
+        if (expelled && identity.isMember() && identity.equals(membership.get().identity())) {
+            membership.get().onExpelled(error);
         }
     }
 
@@ -138,8 +139,8 @@ final class Offsets {
 
     private void fetch(
             Set<TopicPartition> partitions, BooleanSupplier mayRetry, CommittedListener listener, int attempt) {
-        MemberIdentity identity = config.protocol() == ConsumerGroupConfig.Protocol.CONSUMER
-                ? membership.identity()
+        MemberIdentity identity = membership.get() instanceof HeartbeatMembership
+                ? membership.get().identity()
                 : MemberIdentity.NONE;
         coordinator.send(OffsetFetch.request(
                 config.groupId(), identity, partitions, requestTimeoutMs, new Reply<OffsetFetchResponse>() {

@@ -209,7 +209,7 @@ class HeartbeatMembershipTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"UNSUPPORTED_VERSION", "UNSUPPORTED_ASSIGNOR", "UNRELEASED_INSTANCE_ID", "GROUP_ID_NOT_FOUND"})
+    @EnumSource(names = {"UNSUPPORTED_ASSIGNOR", "UNRELEASED_INSTANCE_ID", "GROUP_ID_NOT_FOUND"})
     void staysOutAfterARefusalUntilTheUserSubscribes(ErrorCode error) {
         heartbeats.assign(GroupHarness.id("t"), 0, 1);
         heartbeats.refusals.add(error);
