@@ -51,7 +51,8 @@ public record JoinCall(JoinGroupRequest request, GroupCaller caller, Consumer<Jo
         return caller.apiVersion() >= KNOWN_ID_VERSION;
     }
 
-    boolean canSkipAssignment() {
+    /** Whether a leader can be told to keep the assignments (KIP-814). */
+    public boolean canSkipAssignment() {
         return caller.apiVersion() >= JoinGroupResponse.SKIP_ASSIGNMENT_SINCE;
     }
 

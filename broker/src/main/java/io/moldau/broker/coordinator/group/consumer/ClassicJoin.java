@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.group.classic.JoinCall;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.record.MemberAssignment.State;
 import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
+import io.moldau.broker.coordinator.group.record.StoredGroup;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ConsumerAssignment;
@@ -69,7 +70,10 @@ final class ClassicJoin {
     }
 
     private void recheck() {
-        if (groups.find(group.id()) != group || group.stored().member(memberId) == null) {
+        if (groups.find(group.id()) == group && isReplaced()) {
+            // If it joined again, it would fence its successor.
+            call.refuse(ErrorCode.FENCED_INSTANCE_ID);
+        } else if (groups.find(group.id()) != group || group.stored().member(memberId) == null) {
             // The client joins again, and hears then what has become of the coordinator or of itself.
             call.refuse(ErrorCode.REBALANCE_IN_PROGRESS);
         } else if (isWaiting() && group.context().nowMs() < deadlineMs) {
@@ -85,26 +89,45 @@ final class ClassicJoin {
         }
     }
 
+    private boolean isReplaced() {
+        String instanceId = call.request().groupInstanceId();
+        String current = instanceId == null ? null : group.stored().memberOf(instanceId);
+        return current != null && !current.equals(memberId);
+    }
+
     private void answer() {
-        int generation = group.stored().assignment(memberId).epoch();
+        JoinGroupResponse.Builder response = JoinGroupResponse.builder()
+                .generationId(group.stored().assignment(memberId).epoch())
+                .protocolType(ConsumerAssignment.PROTOCOL_TYPE)
+                .protocolName(call.request().protocols().get(0).name())
+                .memberId(memberId);
         group.liveness().expect(memberId, ClassicMembers.USUAL_INTERVAL_MS);
         group.liveness().onStep(memberId);
         group.liveness().awaitStep(memberId, call.rebalanceTimeoutMs());
-        String protocol = conversions.downgradeIfStable(group)
-                ? Objects.requireNonNull(group.context().stored().group(group.id()))
-                        .protocol()
-                : call.request().protocols().get(0).name();
+        if (conversions.downgradeIfStable(group, memberId)) {
+            lead(response);
+        }
         group.context().journal().awaitReplicated(error -> {
             if (error == ErrorCode.NONE) {
-                call.answer(JoinGroupResponse.builder()
-                        .generationId(generation)
-                        .protocolType(ConsumerAssignment.PROTOCOL_TYPE)
-                        .protocolName(protocol)
-                        .memberId(memberId)
-                        .build());
+                call.answer(response.build());
             } else {
                 call.refuse(error);
             }
         });
+    }
+
+    /**
+     * Makes the member the leader of the group that has just become classic, because only a leader watches for new
+     * partitions. The stable group ignores the assignments of a client that cannot skip them (KIP-814).
+     */
+    private void lead(JoinGroupResponse.Builder response) {
+        StoredGroup classic = Objects.requireNonNull(group.context().stored().group(group.id()));
+        response.protocolName(classic.protocol())
+                .leader(memberId)
+                .skipAssignment(call.canSkipAssignment())
+                .members(classic.members().stream()
+                        .map(each -> new JoinGroupResponse.JoinGroupResponseMember(
+                                each.memberId(), each.instanceId(), each.subscription()))
+                        .toList());
     }
 }

@@ -215,21 +215,19 @@ public final class ClassicMembers {
         String memberId = request.memberId();
         StoredConsumerGroup stored = group.stored();
         check(group, memberId, request.groupInstanceId(), request.generationId());
-        boolean isSlow = group.liveness().onClassicHeartbeat(memberId);
+        group.liveness().onClassicHeartbeat(memberId);
         group.renew(memberId);
-        if (stored.classicMembers() == stored.size()) {
-            // No other heartbeat would notice a change.
-            group.targets().update();
-            if (conversions.downgradeIfStable(group)) {
-                return ErrorCode.NONE;
-            }
+        // The members of the consumer protocol, which would notice a change, may all be away.
+        group.targets().update();
+        if (conversions.downgradeIfStable(group, null)) {
+            return ErrorCode.REBALANCE_IN_PROGRESS;
         }
         MemberAssignment held = stored.assignment(memberId);
         // What a slow member takes, it also hands over slowly.
-        boolean standsBack = isSlow && group.liveness().hasForgottenWithin(SUCCESSOR_MS);
-        boolean mustJoin = (held.epoch() < stored.targetEpoch() && !standsBack)
-                || held.state() == State.REVOKING
-                || (held.state() == State.WAITING && stored.isReleasedFor(memberId));
+        boolean mustJoin =
+                (held.epoch() < stored.targetEpoch() && !group.liveness().standsBack(memberId, SUCCESSOR_MS))
+                        || held.state() == State.REVOKING
+                        || (held.state() == State.WAITING && stored.isReleasedFor(memberId));
         if (mustJoin) {
             group.liveness().awaitStep(memberId, group.member(memberId).rebalanceTimeoutMs());
             return ErrorCode.REBALANCE_IN_PROGRESS;

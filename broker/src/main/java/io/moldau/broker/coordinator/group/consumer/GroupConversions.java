@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -209,7 +210,7 @@ final class GroupConversions {
     void remove(ConsumerGroup group, Map<String, String> leaving) {
         if (mayDowngrade(group, leaving.keySet())
                 && !group.liveness().hasSlowMembers()
-                && tryDowngrade(group, leaving)) {
+                && tryDowngrade(group, leaving, null)) {
             return;
         }
         Map<String, String> batch = new LinkedHashMap<>();
@@ -223,9 +224,13 @@ final class GroupConversions {
         }
     }
 
-    /** Makes a stable group of classic members classic, without a rebalance; false if it stays as it is. */
-    boolean downgradeIfStable(ConsumerGroup group) {
-        return group.stored().isStable() && mayDowngrade(group, Set.of()) && tryDowngrade(group, Map.of());
+    /**
+     * Makes a stable group of classic members classic; false if it stays as it is.
+     *
+     * @param leader the member that is about to hear that it leads; null if a rebalance has to tell one
+     */
+    boolean downgradeIfStable(ConsumerGroup group, @Nullable String leader) {
+        return group.stored().isStable() && mayDowngrade(group, Set.of()) && tryDowngrade(group, Map.of(), leader);
     }
 
     private boolean mayDowngrade(ConsumerGroup group, Set<String> leaving) {
@@ -245,12 +250,13 @@ final class GroupConversions {
      * nothing until its rebalance is complete, so a later coordinator expires them and their partitions are not
      * forgotten.
      */
-    private boolean tryDowngrade(ConsumerGroup group, Map<String, String> leaving) {
+    private boolean tryDowngrade(ConsumerGroup group, Map<String, String> leaving, @Nullable String leader) {
         StoredConsumerGroup stored = group.stored();
+        // Only a member that knows that it leads watches for new partitions.
         // The expiry of a member of the consumer protocol begins a rebalance too.
-        boolean rebalances = !leaving.isEmpty() || (!stored.isStable() && stored.classicMembers() == stored.size());
+        boolean rebalances = !leaving.isEmpty() || (leader == null && stored.classicMembers() == stored.size());
         try {
-            end(group, new GroupStored(group.id(), generation(group, leaving.keySet())));
+            end(group, new GroupStored(group.id(), generation(group, leaving.keySet(), leader)));
         } catch (ApiException e) {
             LOG.warn("{}: failed to become classic: {}", group, e.getMessage());
             return false;
@@ -260,12 +266,13 @@ final class GroupConversions {
         return true;
     }
 
-    private StoredGroup generation(ConsumerGroup group, Set<String> leaving) {
+    private StoredGroup generation(ConsumerGroup group, Set<String> leaving, @Nullable String chosen) {
         StoredConsumerGroup stored = group.stored();
         MetadataImage image = ports.completeImage();
         SortedMap<String, ConsumerGroupMemberMetadataValue> all = new TreeMap<>(stored.members());
         String leader = all.keySet().stream()
                 .filter(id -> !leaving.contains(id) && group.member(id).classicMemberMetadata() != null)
+                .filter(id -> chosen == null || chosen.equals(id))
                 .findFirst()
                 .orElseThrow();
         List<ClassicProtocol> preferred = Objects.requireNonNull(
@@ -313,7 +320,7 @@ final class GroupConversions {
         }
         if (group.stored().classicMembers() > 0) {
             ports.completeImage();
-            if (tryDowngrade(group, Map.of())) {
+            if (tryDowngrade(group, Map.of(), null)) {
                 return;
             }
         }

@@ -34,6 +34,7 @@ final class Liveness {
         long endMs;
         long dueMs;
         long stepDeadlineMs = NEVER;
+        long standsBackUntilMs = NEVER;
         long disconnectedEndMs = NEVER;
 
         @Nullable
@@ -64,11 +65,10 @@ final class Liveness {
         watch(session.endMs);
     }
 
-    /** Notes a classic member's heartbeat, before its session is renewed; true if the member has proved slow. */
-    boolean onClassicHeartbeat(String memberId) {
+    /** Notes a classic member's heartbeat, before its session is renewed. */
+    void onClassicHeartbeat(String memberId) {
         Session session = session(memberId);
         session.isSlow |= context.nowMs() - session.renewedMs > SLOW_MS;
-        return session.isSlow;
     }
 
     /** Whether a classic member takes so long to hear of a change that a rebalance would be felt. */
@@ -76,9 +76,11 @@ final class Liveness {
         return sessions.values().stream().anyMatch(session -> session.isSlow);
     }
 
-    /** Whether a member has gone within the last {@code ms}. */
-    boolean hasForgottenWithin(int ms) {
-        return forgottenMs > context.nowMs() - ms;
+    /** Whether a slow member puts off its next step, for {@code ms} after another has gone. Later ones add no time. */
+    boolean standsBack(String memberId, int ms) {
+        Session session = session(memberId);
+        session.standsBackUntilMs = Math.min(session.standsBackUntilMs, forgottenMs + ms);
+        return session.isSlow && context.nowMs() < session.standsBackUntilMs;
     }
 
     /** Notes when a member that was just renewed will send its next heartbeat. */
@@ -102,7 +104,9 @@ final class Liveness {
     }
 
     void onStep(String memberId) {
-        session(memberId).stepDeadlineMs = NEVER;
+        Session session = session(memberId);
+        session.stepDeadlineMs = NEVER;
+        session.standsBackUntilMs = NEVER;
     }
 
     /** The time that is left to each member from which a step is awaited. */

@@ -280,4 +280,63 @@ class GroupConversionsTest extends ConsumerFixture {
         assertThat(old.owned).hasSize(6);
         assertThat(listed()).isEqualTo("classic Stable");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aGroupThatHasBecomeClassicNoticesNewPartitions(boolean convertsAtAHeartbeat) {
+        configure("group.consumer.migration.policy", convertsAtAHeartbeat ? "upgrade" : "bidirectional");
+        settleAll(List.of(old, older), ann);
+        passSlowly(2, List.of(old, older), ann);
+        ann.leave(-1);
+        passSlowly(2, List.of(old, older));
+        configure("group.consumer.migration.policy", "bidirectional");
+        settleAll(List.of(old, older));
+        assertThat(listed()).isEqualTo("classic Stable");
+
+        cluster.topic("orders", 8);
+        old.refreshMetadata();
+        older.refreshMetadata();
+        settleAll(List.of(old, older));
+
+        assertThat(old.owned).hasSize(4);
+        assertThat(older.owned).hasSize(4);
+    }
+
+    @Test
+    void aSlowMemberTakesItsPartitionsAlthoughOthersKeepLeaving() {
+        settleAll(List.of(old), ann, bob);
+        passSlowly(2, List.of(old), ann, bob);
+        bob.leave(-1);
+        for (int round = 0; round < 3; round++) {
+            pass(3_000, ann);
+            bob.subscribe(List.of("other"), "").follow().leave(-1);
+            ann.follow();
+            old.follow();
+        }
+        assertThat(ann.owned).hasSize(3);
+        assertThat(old.owned).hasSize(3);
+    }
+
+    @Test
+    void classicMembersTakeOverFromOneThatLeavesWhileTheOnlyNewMemberIsAway() {
+        settleAll(List.of(old, older), ann.asStatic("a"));
+        ann.leave(-2);
+        older.leave();
+        settleAll(List.of(old));
+        assertThat(old.owned).hasSize(3);
+    }
+
+    @Test
+    void aHeldStaticMemberIsFencedByItsSuccessor() {
+        ann.follow();
+        old.instanceId = "i";
+        older.instanceId = "i";
+        old.follow();
+        older.follow();
+        fixture.scheduler.advance(25);
+
+        old.receive();
+
+        assertThat(old.lastError).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
+    }
 }

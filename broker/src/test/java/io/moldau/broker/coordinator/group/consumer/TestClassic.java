@@ -55,6 +55,10 @@ final class TestClassic {
 
     private Step next = Step.JOIN;
     private List<JoinGroupResponse.JoinGroupResponseMember> led = List.of();
+
+    /** The partitions of the topic when it was made the leader; 0 if it does not lead. */
+    private int watched;
+
     private BooleanSupplier answered;
     private Runnable take;
 
@@ -162,6 +166,7 @@ final class TestClassic {
             id = response.memberId();
             generation = response.generationId();
             led = response.skipAssignment() ? List.of() : response.members();
+            watched = response.leader().equals(id) && !response.members().isEmpty() ? partitions() : 0;
             next = Step.SYNC;
         }
     }
@@ -233,6 +238,17 @@ final class TestClassic {
         id = "";
         take = null;
         next = Step.JOIN;
+    }
+
+    /** Like Kafka's clients, only the leader asks for a rebalance when the topic has grown. */
+    void refreshMetadata() {
+        if (watched > 0 && watched != partitions()) {
+            rejoin();
+        }
+    }
+
+    private int partitions() {
+        return fixture.cluster.image().topic("orders").partitions().size();
     }
 
     void rejoin() {
