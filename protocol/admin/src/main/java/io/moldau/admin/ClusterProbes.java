@@ -122,7 +122,10 @@ final class ClusterProbes implements ProbeAdmin {
                 identity.aheadMs(),
                 identity.roundTripMs(),
                 identity.alarms(),
-                identity.formerBrokers());
+                identity.formerBrokers(),
+                versions.supportedFeatures().stream()
+                        .collect(Collectors.toMap(
+                                feature -> feature.name(), feature -> (int) feature.maxVersion(), Math::max)));
     }
 
     /**

@@ -23,6 +23,7 @@ public sealed interface Probe {
      * @param alarms those that the broker has raised; none from Kafka brokers, and for a user who may not describe the
      *     cluster
      * @param formerBrokers the last addresses of the brokers that it has seen live, and that are not live now
+     * @param features the highest level that it knows of each feature, by name; null when that is not known
      */
     record Answered(
             @Nullable Integer broker,
@@ -32,8 +33,22 @@ public sealed interface Probe {
             @Nullable Long aheadMs,
             long roundTripMs,
             List<Alarm> alarms,
-            List<BrokerDescription> formerBrokers)
+            List<BrokerDescription> formerBrokers,
+            @Nullable Map<String, Integer> features)
             implements Probe {
+
+        /** The answer of a broker whose features are not known. */
+        public Answered(
+                @Nullable Integer broker,
+                @Nullable String cluster,
+                @Nullable Integer controller,
+                Map<Integer, Versions> apis,
+                @Nullable Long aheadMs,
+                long roundTripMs,
+                List<Alarm> alarms,
+                List<BrokerDescription> formerBrokers) {
+            this(broker, cluster, controller, apis, aheadMs, roundTripMs, alarms, formerBrokers, null);
+        }
 
         /** The answer of a broker without alarms, which knows of no former brokers. */
         public Answered(
@@ -48,7 +63,8 @@ public sealed interface Probe {
 
         /** A copy with other alarms. */
         public Answered withAlarms(List<Alarm> others) {
-            return new Answered(broker, cluster, controller, apis, aheadMs, roundTripMs, others, formerBrokers);
+            return new Answered(
+                    broker, cluster, controller, apis, aheadMs, roundTripMs, others, formerBrokers, features);
         }
     }
 

@@ -55,6 +55,11 @@ class FaultsTest {
         return new Fault(name, check, words, plant);
     }
 
+    private static Answered knowing(int broker, Map<String, Integer> features) {
+        return new Answered(
+                broker, "c", 1, Map.of(1, new Probe.Versions(0, 16)), 0L, 1, List.of(), List.of(), features);
+    }
+
     static Stream<Fault> faults() {
         return Stream.of(health(), endpoints(), setup(), disks(), groups(), zooKeeper(), quorum(), machine())
                 .flatMap(List::stream);
@@ -303,6 +308,15 @@ class FaultsTest {
                         c -> {
                             c.set(1, "moldau.group.version", "1", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
                             c.probes.put(3, new Answered(3, "c", 1, Map.of(1, new Probe.Versions(0, 16)), null, 1));
+                        }),
+                fault(
+                        SetupCheck.FEATURE_HELD_BACK,
+                        "an older release beside the consumer protocol",
+                        "group.version has the stored level 1, which an older Moldau on broker 3 keeps out of force",
+                        c -> {
+                            c.set(1, "moldau.group.version", "1", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+                            c.probes.put(2, knowing(2, Map.of("transaction.version", 2, "group.version", 1)));
+                            c.probes.put(3, knowing(3, Map.of("transaction.version", 2)));
                         }),
                 fault(
                         SetupCheck.DIFFERENT_VERSIONS,

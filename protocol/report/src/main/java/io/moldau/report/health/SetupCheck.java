@@ -311,6 +311,7 @@ enum SetupCheck implements Check {
                     .toList();
             for (Feature feature : Feature.all()) {
                 long level = facts.settings().highestOfBrokers(feature.key());
+                List<Integer> older = below(facts, feature, level);
                 if (level > 0 && !kafka.isEmpty()) {
                     findings.add(
                             RISK,
@@ -318,8 +319,27 @@ enum SetupCheck implements Check {
                                     + " keeps out of force",
                             "clients that have used the level may fail there, and it returns whenever Kafka is down",
                             "moldau feature lower " + feature.name());
+                } else if (!older.isEmpty()) {
+                    findings.add(
+                            RISK,
+                            feature.name() + " has the stored level " + level + ", which an older Moldau on broker "
+                                    + some(older) + " keeps out of force",
+                            "clients that need the level fail, and it returns whenever the older release is down",
+                            "finish the upgrade, or moldau feature lower " + feature.name());
                 }
             }
+        }
+
+        /** The brokers that know only a lower level. */
+        private List<Integer> below(Facts facts, Feature feature, long level) {
+            List<Integer> brokers = new ArrayList<>();
+            facts.probes().forEach((broker, probe) -> {
+                Map<String, Integer> known = probe instanceof Answered answered ? answered.features() : null;
+                if (known != null && known.getOrDefault(feature.name(), 0) < level) {
+                    brokers.add(broker);
+                }
+            });
+            return brokers;
         }
     },
 
