@@ -11,11 +11,12 @@ import java.util.concurrent.CompletableFuture;
 /** A cluster with the one feature {@code transaction.version}. */
 public final class FakeFeatures implements FeatureAdmin {
 
-    private static final String NAME = "transaction.version";
     private static final int HIGHEST = 2;
 
     /** The ids of the brokers that run Kafka. */
     public final List<Integer> kafka = new ArrayList<>();
+
+    public String name = "transaction.version";
 
     public int stored;
 
@@ -25,13 +26,13 @@ public final class FakeFeatures implements FeatureAdmin {
 
     @Override
     public CompletableFuture<List<Offer>> offers() {
-        return CompletableFuture.completedFuture(List.of(new Offer(NAME, 0, HIGHEST, inForce(), 7)));
+        return CompletableFuture.completedFuture(List.of(new Offer(name, 0, HIGHEST, inForce(), 7)));
     }
 
     @Override
     public CompletableFuture<List<FeatureDescription>> describe() {
         return CompletableFuture.completedFuture(
-                List.of(new FeatureDescription(NAME, stored, inForce(), HIGHEST, stored > 0 ? kafka : List.of())));
+                List.of(new FeatureDescription(name, stored, inForce(), HIGHEST, stored > 0 ? kafka : List.of())));
     }
 
     @Override
@@ -45,7 +46,7 @@ public final class FakeFeatures implements FeatureAdmin {
     }
 
     private CompletableFuture<Void> change(String feature, int level, boolean isValid, boolean validateOnly) {
-        if (!feature.equals(NAME) || !isValid) {
+        if (!feature.equals(name) || !isValid) {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.INVALID_UPDATE_VERSION, "refused"));
         }
         stored = validateOnly ? stored : level;

@@ -107,6 +107,8 @@ public abstract class FeatureChange extends AdminCommand {
                                 raises
                                         ? "Consumers may use group.protocol=consumer."
                                         : "Consumers with group.protocol=consumer fail; their offsets stay.");
+            } else if (!raises && name.equals(Feature.GROUPS.name())) {
+                console.out().println("Consumers with group.protocol=consumer would fail; their offsets would stay.");
             }
         }
     }

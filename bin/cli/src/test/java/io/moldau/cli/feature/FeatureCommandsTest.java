@@ -44,6 +44,16 @@ class FeatureCommandsTest {
     }
 
     @Test
+    void aDryRunWarnsOfConsumersThatWouldFail() {
+        admin.features.name = "group.version";
+        assertThat(run(0, "raise group.version 1 --dry-run")).isEqualTo("Would raise group.version from 0 to 1.");
+        admin.features.stored = 1;
+
+        assertThat(run(0, "lower group.version --dry-run")).contains("group.protocol=consumer would fail");
+        assertThat(admin.features.stored).isOne();
+    }
+
+    @Test
     void aRefusalNamesItsCause() {
         assertThat(run(1, "raise transactions")).contains("no feature transactions", "know transaction.version");
         assertThat(run(1, "raise transaction.version 3")).contains("cannot raise transaction.version to 3: refused");
