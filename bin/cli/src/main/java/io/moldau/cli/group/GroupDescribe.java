@@ -63,7 +63,8 @@ public final class GroupDescribe extends AdminCommand {
     private static void print(GroupReport report, PrintStream out) {
         GroupDescription group = report.group();
         int size = group.members().size();
-        out.println("Group " + group.listing().group() + " (" + group.listing().state() + "), "
+        String id = Untrusted.visible(group.listing().group());
+        out.println("Group " + id + " (" + group.listing().state() + "), "
                 + protocol(group)
                 + (size == 0 ? "no members" : size == 1 ? "1 member" : size + " members")
                 + ", coordinator " + group.listing().coordinator());

@@ -61,6 +61,15 @@ class ConsumerProtocolCommandsTest {
     }
 
     @Test
+    void theHeadingShowsControlCharactersOfTheIdAsText() {
+        admin.groups.group("red\033[31m", new MemberDescription("m-3", null, "app", "/10.0.0.1", List.of(KEPT)));
+
+        run((to, admins) -> new GroupDescribe(to, admins, CLOCK), "red\033[31m");
+
+        assertThat(console.out()).startsWith("Group red\\x1b[31m (");
+    }
+
+    @Test
     void unknownTypesAreRefused() {
         assertThat(run(GroupList::new, "--type", "new")).isEqualTo(1);
 
