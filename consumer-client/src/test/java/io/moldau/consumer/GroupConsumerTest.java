@@ -593,7 +593,8 @@ class GroupConsumerTest {
 
     @Test
     void saysWhatToDoIfTheBrokerLacksTheConsumerProtocolAndTheSettingsDoNotSuitClassic() {
-        try (Consumer<String, String> consumer = consumer("group.protocol", "consumer", "heartbeat.interval.ms", "60000")) {
+        try (Consumer<String, String> consumer =
+                consumer("group.protocol", "consumer", "heartbeat.interval.ms", "60000")) {
             consumer.subscribe(List.of("t"));
             assertThatThrownBy(() -> consumer.poll(LONG))
                     .isInstanceOf(ConsumeException.class)

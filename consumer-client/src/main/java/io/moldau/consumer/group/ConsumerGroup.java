@@ -30,7 +30,7 @@ public final class ConsumerGroup {
     private final CoordinatorClient coordinator;
     private final SubscribedTopics topics;
     private final Membership classic;
- private Membership membership;
+    private Membership membership;
     private final Offsets offsets;
     private final PollDeadline polls;
     private final Consumer<GroupEvent> events;
@@ -66,12 +66,21 @@ public final class ConsumerGroup {
                 consumer.client().metadataMaxAgeMs(),
                 config.excludeInternalTopics(),
                 this::onTopicsChanged);
-        this.classic = new GroupMembership(config, client, coordinator, backoff, new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs), events, topics);
+        this.classic = new GroupMembership(
+                config,
+                client,
+                coordinator,
+                backoff,
+                new MemberMessages(config, assignors, consumer.rack(), requestTimeoutMs),
+                events,
+                topics);
         this.membership = config.protocol() == ConsumerGroupConfig.Protocol.CONSUMER
-                ? new HeartbeatMembership(consumer, client, coordinator, clock, random, backoff, topics, events, this::fallBack)
+                ? new HeartbeatMembership(
+                        consumer, client, coordinator, clock, random, backoff, topics, events, this::fallBack)
                 : classic;
         this.offsets = new Offsets(config, coordinator, () -> membership, client.loop(), backoff, requestTimeoutMs);
-        this.polls = new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), () -> membership.onPollExceeded());
+        this.polls =
+                new PollDeadline(clock, client.loop(), config.maxPollIntervalMs(), () -> membership.onPollExceeded());
         client.onMetadata(this::reportDenied);
     }
 

@@ -56,7 +56,7 @@ final class HeartbeatMembership implements Membership {
     private final SubscribedTopics subscribed;
     private final Consumer<GroupEvent> events;
     private final Consumer<TopicSelection> fallBack;
- private final HeartbeatMessages messages;
+    private final HeartbeatMessages messages;
     private final TopicNames names;
 
     private State state = State.NOT_SUBSCRIBED;
@@ -91,15 +91,17 @@ final class HeartbeatMembership implements Membership {
     private Loop.@Nullable Timer sessionEnd;
 
     /** @param fallBack takes the subscription over if the first coordinator does not offer this protocol */
- HeartbeatMembership(ConsumerConfig consumer,
+    HeartbeatMembership(
+            ConsumerConfig consumer,
             ClusterClient client,
             CoordinatorClient coordinator,
             Clock clock,
             RandomGenerator random,
             Backoff backoff,
             SubscribedTopics subscribed,
-            Consumer<GroupEvent> events, Consumer<TopicSelection> fallBack) {
- this.fallBack = fallBack;
+            Consumer<GroupEvent> events,
+            Consumer<TopicSelection> fallBack) {
+        this.fallBack = fallBack;
         int requestTimeoutMs = consumer.client().requestTimeoutMs();
         this.config = Objects.requireNonNull(consumer.group());
         this.loop = client.loop();
@@ -187,7 +189,7 @@ final class HeartbeatMembership implements Membership {
 
     @Override
     public void subscribe(TopicSelection selection) {
- selected = selection;
+        selected = selection;
         if (state == State.REFUSED) {
             become(State.NOT_SUBSCRIBED);
         }
@@ -307,7 +309,7 @@ final class HeartbeatMembership implements Membership {
             LOG.info("group {}: {} joined in epoch {}", config.groupId(), memberId, response.memberEpoch());
         }
         epoch = response.memberEpoch();
- hasJoined = true;
+        hasJoined = true;
         failures = 0;
         sending = false;
         cancel(sessionEnd);
@@ -357,8 +359,13 @@ final class HeartbeatMembership implements Membership {
                 // To a join it means that the id belongs to a group that cannot be converted.
                 || (error == ErrorCode.GROUP_ID_NOT_FOUND && epoch != JOINING)) {
             becomeLost(error.message());
-        } else if (error == ErrorCode.UNSUPPORTED_VERSION && !hasJoined && selected != null && config.heartbeatIntervalMs() < config.sessionTimeoutMs()) {
-            LOG.warn("group {}: uses the classic protocol, because its coordinator does not offer group.protocol=consumer", config.groupId());
+        } else if (error == ErrorCode.UNSUPPORTED_VERSION
+                && !hasJoined
+                && selected != null
+                && config.heartbeatIntervalMs() < config.sessionTimeoutMs()) {
+            LOG.warn(
+                    "group {}: uses the classic protocol, because its coordinator does not offer group.protocol=consumer",
+                    config.groupId());
             become(State.NOT_SUBSCRIBED);
             fallBack.accept(selected);
         } else {

@@ -1,6 +1,5 @@
 package io.moldau.consumer.group;
 
-import java.util.function.Supplier;
 import io.moldau.config.ConsumerGroupConfig;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -13,6 +12,7 @@ import io.moldau.protocol.transport.client.CoordinatorClient.Reply;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The offsets that a group has committed. A member commits under its member id and its generation or epoch; a consumer with
@@ -113,7 +113,8 @@ final class Offsets {
 
     /** An epoch is stale if a heartbeat has overtaken the request; its response has usually brought the new one. */
     private long retryDelayMs(ErrorCode error, MemberIdentity sent, int attempt) {
-        boolean newerEpoch = error == ErrorCode.STALE_MEMBER_EPOCH && !sent.equals(membership.get().identity());
+        boolean newerEpoch = error == ErrorCode.STALE_MEMBER_EPOCH
+                && !sent.equals(membership.get().identity());
         return newerEpoch ? 1 : Math.max(1, backoff.delayMs(attempt));
     }
 

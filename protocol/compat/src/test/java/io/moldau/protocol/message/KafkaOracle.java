@@ -162,9 +162,10 @@ final class KafkaOracle implements Oracle {
         known.setAccessible(true);
         NavigableMap<Integer, @Nullable Object> values = new TreeMap<>();
         for (Map.Entry<?, ?> entry : ((Map<?, ?>) known.get(type)).entrySet()) {
-            if (random.nextBoolean()) {
-                Type valueType = ((org.apache.kafka.common.protocol.types.Field) entry.getValue()).type;
-                values.put((Integer) entry.getKey(), value(valueType, random));
+            var field = (org.apache.kafka.common.protocol.types.Field) entry.getValue();
+            // Kafka's schema writes this nullable struct without the marker that its own class expects.
+            if (random.nextBoolean() && !field.name.equals("classic_member_metadata")) {
+                values.put((Integer) entry.getKey(), value(field.type, random));
             }
         }
         return values;

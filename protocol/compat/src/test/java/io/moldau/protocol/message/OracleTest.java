@@ -22,8 +22,12 @@ class OracleTest {
     /** Data that Moldau alone stores. */
     private static final Set<String> OWN_DATA = Set.of("BrokerInventory", "MetadataBackup");
 
+    /** Kafka 3.9's coordinator lacks these; GroupScriptsIT lets Kafka 4.3.1 decode them. */
+    private static final String NEWER_DATA = "ConsumerGroupRegularExpression";
+
     static Stream<Schemas.Subject> subjects() {
         return Schemas.subjects()
+                .filter(subject -> !subject.toString().startsWith(NEWER_DATA))
                 .filter(subject -> !OWN_DATA.contains(subject.toString()))
                 .filter(subject -> subject.api() == null || subject.api().key() < FIRST_OWN_KEY);
     }
