@@ -1,8 +1,8 @@
 package io.moldau.broker.telemetry;
 
 import io.moldau.broker.telemetry.ClientMetrics.Push;
+import io.moldau.config.MetricsSubscription;
 import io.moldau.config.Settings;
-import io.moldau.config.Subscription;
 import io.moldau.config.TelemetryConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -52,7 +52,7 @@ public final class Telemetry {
     /** The least recently used comes first. */
     private final Map<Uuid, Pace> paces = new LinkedHashMap<>();
 
-    private volatile List<Subscription> subscriptions = List.of();
+    private volatile List<MetricsSubscription> subscriptions = List.of();
     private int waitingPushes;
     private long waitingBytes;
 
@@ -83,10 +83,10 @@ public final class Telemetry {
 
     /** Replaces the subscriptions with the valid ones of those that are stored, by name. On the store's loop. */
     public void subscribe(Map<String, Map<String, String>> stored) {
-        List<Subscription> valid = new ArrayList<>();
+        List<MetricsSubscription> valid = new ArrayList<>();
         for (Map<String, String> settings : stored.values()) {
             try {
-                valid.add(Subscription.of(settings, broker));
+                valid.add(MetricsSubscription.of(settings, broker));
             } catch (IllegalArgumentException e) {
                 LOG.warn("a stored subscription is ignored: {}", e.getMessage());
             }

@@ -1,6 +1,6 @@
 package io.moldau.broker.telemetry;
 
-import io.moldau.config.Subscription;
+import io.moldau.config.MetricsSubscription;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -19,10 +19,10 @@ public record Terms(int id, List<String> metrics, int intervalMs) {
     private static final int MIN_LIFETIME_MS = 60_000;
     private static final String ALL = "*";
 
-    static Terms of(Client client, List<Subscription> subscriptions) {
+    static Terms of(Client client, List<MetricsSubscription> subscriptions) {
         TreeSet<String> prefixes = new TreeSet<>();
         int intervalMs = MAX_INTERVAL_MS;
-        for (Subscription subscription : subscriptions) {
+        for (MetricsSubscription subscription : subscriptions) {
             if (subscription.matches(client::attribute)) {
                 prefixes.addAll(subscription.metrics());
                 intervalMs = Math.min(intervalMs, subscription.intervalMs());

@@ -50,7 +50,7 @@ public final class KeyTable {
         static final KeyTable TABLE = new KeyTable(false, "group.keys");
     }
 
-    private static final class Subscription {
+    private static final class MetricsSubscription {
         static final KeyTable TABLE = new KeyTable(false, "subscription.keys");
     }
 
@@ -83,7 +83,7 @@ public final class KeyTable {
 
     /** The keys of a subscription to the metrics of clients. */
     public static KeyTable subscription() {
-        return Subscription.TABLE;
+        return MetricsSubscription.TABLE;
     }
 
     /** The keys of a producer. */

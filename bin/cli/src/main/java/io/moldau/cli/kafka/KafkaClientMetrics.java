@@ -9,7 +9,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.KeyTable;
-import io.moldau.config.Subscription;
+import io.moldau.config.MetricsSubscription;
 import io.moldau.protocol.wire.Uuid;
 import io.moldau.report.Untrusted;
 import java.io.PrintStream;
@@ -98,7 +98,7 @@ public final class KafkaClientMetrics extends KafkaCommand {
     private Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>();
         if (interval != null) {
-            settings.put(Subscription.INTERVAL, interval);
+            settings.put(MetricsSubscription.INTERVAL, interval);
         }
         if (match != null) {
             settings.put("match", String.join(",", match));

@@ -3,8 +3,8 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.metadata.NamedSettings;
 import io.moldau.config.GroupOverrides;
 import io.moldau.config.KeyTable;
+import io.moldau.config.MetricsSubscription;
 import io.moldau.config.Settings;
-import io.moldau.config.Subscription;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.List;
@@ -92,8 +92,8 @@ public final class NamedResources {
         @Override
         public void check(String name, String value) {
             problemOf(name, value).ifPresent(problem -> {
-                boolean isOutOfBounds =
-                        name.equals(Subscription.INTERVAL) && value.strip().matches("-?\\d{1,9}");
+                boolean isOutOfBounds = name.equals(MetricsSubscription.INTERVAL)
+                        && value.strip().matches("-?\\d{1,9}");
                 throw keys().find(name) == null || isOutOfBounds
                         ? new ApiException(ErrorCode.INVALID_REQUEST, problem)
                         : refusal(problem);
@@ -102,7 +102,7 @@ public final class NamedResources {
 
         @Override
         public Optional<String> problemOf(String name, String value) {
-            return Subscription.problemOf(name, value);
+            return MetricsSubscription.problemOf(name, value);
         }
 
         @Override
@@ -112,7 +112,7 @@ public final class NamedResources {
 
         @Override
         public Settings inForce(Map<String, String> overrides) {
-            return Subscription.settings(overrides, broker);
+            return MetricsSubscription.settings(overrides, broker);
         }
 
         @Override

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Which clients push which of their metrics, and how often (KIP-714). Immutable. */
-public final class Subscription {
+public final class MetricsSubscription {
 
     /** The key of the time between two pushes. */
     public static final String INTERVAL = "interval.ms";
@@ -19,7 +19,7 @@ public final class Subscription {
     private final int intervalMs;
     private final List<ClientMatch> match;
 
-    private Subscription(Settings settings) {
+    private MetricsSubscription(Settings settings) {
         this.metrics = settings.getList(METRICS);
         this.intervalMs = settings.getInt(INTERVAL);
         this.match = settings.getList(MATCH).stream().map(ClientMatch::parse).toList();
@@ -30,11 +30,11 @@ public final class Subscription {
      *
      * @throws IllegalArgumentException if one is invalid: without its match, a subscription would reach every client
      */
-    public static Subscription of(Map<String, String> stored, Settings broker) {
+    public static MetricsSubscription of(Map<String, String> stored, Settings broker) {
         stored.forEach((name, value) -> problemOf(name, value).ifPresent(problem -> {
             throw new IllegalArgumentException(problem);
         }));
-        return new Subscription(settings(stored, broker));
+        return new MetricsSubscription(settings(stored, broker));
     }
 
     /** The valid ones of a subscription's stored settings, over their defaults. */
