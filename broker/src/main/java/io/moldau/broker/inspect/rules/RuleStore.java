@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -96,7 +97,12 @@ final class RuleStore implements Feed {
         Consumer<RuleSet> publish = compilation.bind(listener);
         var unused = compile(files.isDone() ? files.value() : Map.of()).whenComplete((rules, error) -> {
             if (error != null) {
-                LOG.error("cannot compile the rules, and tries again", error);
+                if (error instanceof RejectedExecutionException) {
+                    // The threads are busy, or have ended because the broker stops.
+                    LOG.info("postpones the compilation of the rules");
+                } else {
+                    LOG.error("cannot compile the rules, and tries again", error);
+                }
                 applied = null;
                 context.loop().schedule(context.config().intervalMs(), watch);
             } else if (files instanceof Outcome.Refused<?> refused) {
