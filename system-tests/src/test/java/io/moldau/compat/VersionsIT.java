@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -271,7 +272,11 @@ class VersionsIT {
                         AbstractResponse::errorCounts);
             }
         }
-        same(0, new ConsumerGroupHeartbeatRequestData().setGroupId(TOPIC));
+        // Moldau adds a message that names the feature.
+        same(
+                0,
+                new ConsumerGroupHeartbeatRequestData().setGroupId(TOPIC),
+                response -> ((ConsumerGroupHeartbeatResponseData) response.data()).setErrorMessage(null));
         same(0, new ConsumerGroupDescribeRequestData().setGroupIds(List.of(TOPIC, "other")));
     }
 
