@@ -10,6 +10,7 @@ import io.moldau.sim.client.SimWriter;
 import io.moldau.sim.client.SimWriter.Acks;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -177,5 +178,13 @@ class GroupStoriesTest {
                 world.network().heal();
             }
         }
+    }
+
+    /** The level falls while a member of the consumer protocol commits, so that a classic group refuses the commit. */
+    @Test
+    void aMemberSurvivesACommitToAGroupThatHasBecomeClassic() {
+        Simulation simulation = new Simulation(531);
+        simulation.run();
+        assertThat(simulation.isStranded()).isFalse();
     }
 }

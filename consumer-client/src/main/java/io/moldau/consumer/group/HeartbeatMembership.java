@@ -356,6 +356,8 @@ final class HeartbeatMembership implements Membership {
             retry();
         } else if (error == ErrorCode.FENCED_MEMBER_EPOCH
                 || error == ErrorCode.UNKNOWN_MEMBER_ID
+                // A commit gets it from a group that has become classic.
+                || error == ErrorCode.ILLEGAL_GENERATION
                 // To a join it means that the id belongs to a group that cannot be converted.
                 || (error == ErrorCode.GROUP_ID_NOT_FOUND && epoch != JOINING)) {
             becomeLost(error.message());
