@@ -8,12 +8,14 @@ import io.moldau.compat.member.MemberGroup;
 import io.moldau.compat.member.MemberGroup.Kind;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.Cluster;
+import io.moldau.process.Limits;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.GroupType;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,8 +78,12 @@ class GroupConversionIT {
                     startClassic(group, "again-" + i, kind(i), assignor);
                     settle(group);
                 }
+                // With slow members the group converts once each of them has entered the last epoch.
+                Awaitility.await("a classic group")
+                        .atMost(Limits.HANG)
+                        .until(() -> describe(admin).type() == GroupType.CLASSIC);
+                settle(group);
                 print(assignor + ", back", group.history(), downgradeMs);
-                assertThat(describe(admin).type()).isEqualTo(GroupType.CLASSIC);
                 assertThat(describe(admin).members()).hasSize(MEMBERS);
                 System.out.println(group.awaitReads(load.finish()));
             }
