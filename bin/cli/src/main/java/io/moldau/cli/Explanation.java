@@ -10,6 +10,7 @@ import io.moldau.producer.ProduceException;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.NotFoundException;
+import io.moldau.report.RefusalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -32,7 +33,7 @@ final class Explanation {
         if (cause instanceof ApiException refused) {
             return refused.getMessage() + advice(refused.error());
         }
-        if (cause instanceof Failure
+        if (cause instanceof RefusalException
                 || cause instanceof NotFoundException
                 || cause instanceof ConfigException
                 || cause instanceof StartupException

@@ -37,4 +37,12 @@ public final class GroupFinder {
                         .map(near -> "; did you mean " + near + "?")
                         .orElse("; moldau group list shows all groups"));
     }
+
+    /** The refusal of a change that needs a group without members. */
+    public static RefusalException notEmpty(GroupDescription group) {
+        int members = group.members().size();
+        return new RefusalException("group " + group.listing().group() + " has "
+                + (members == 1 ? "a member" : members + " members")
+                + " (" + group.listing().state() + "): stop its consumers first");
+    }
 }

@@ -2,11 +2,9 @@ package io.moldau.cli.group;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
-import io.moldau.admin.GroupDescription;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
-import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.GroupFinder;
@@ -43,7 +41,7 @@ public final class GroupDelete extends AdminCommand {
             console.out().println("Deleted group " + name + ".");
         } catch (ApiException e) {
             if (e.error() == ErrorCode.NON_EMPTY_GROUP) {
-                throw notEmpty(GroupFinder.find(admin, name));
+                throw GroupFinder.notEmpty(GroupFinder.find(admin, name));
             }
             if (e.error() != ErrorCode.GROUP_ID_NOT_FOUND) {
                 throw e;
@@ -52,13 +50,5 @@ public final class GroupDelete extends AdminCommand {
                 throw GroupFinder.missing(admin, name);
             }
         }
-    }
-
-    /** The failure of a command that needs a group without members. */
-    static Failure notEmpty(GroupDescription group) {
-        int members = group.members().size();
-        return new Failure("group " + group.listing().group() + " has "
-                + (members == 1 ? "a member" : members + " members")
-                + " (" + group.listing().state() + "): stop its consumers first");
     }
 }

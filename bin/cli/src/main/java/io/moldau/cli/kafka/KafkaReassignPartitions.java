@@ -19,6 +19,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Json;
 import io.moldau.report.Pause;
+import io.moldau.report.RefusalException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -167,7 +168,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
                     .orElseThrow(() -> refused("there is no topic " + name, out));
             try {
                 proposed.putAll(proposal.of(cluster, topic, new SplittableRandom()));
-            } catch (Failure e) {
+            } catch (RefusalException e) {
                 throw refused(String.valueOf(e.getMessage()), out);
             }
         }

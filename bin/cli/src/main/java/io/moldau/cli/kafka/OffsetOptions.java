@@ -5,15 +5,16 @@ import io.moldau.admin.Futures;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
-import io.moldau.cli.common.PartitionChoice;
-import io.moldau.cli.group.OffsetReset;
-import io.moldau.cli.group.OffsetReset.NewOffset;
-import io.moldau.cli.group.ResetTarget;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.NotFoundException;
+import io.moldau.report.PartitionChoice;
+import io.moldau.report.RefusalException;
 import io.moldau.report.Untrusted;
+import io.moldau.report.action.OffsetReset;
+import io.moldau.report.action.OffsetReset.NewOffset;
+import io.moldau.report.action.ResetTarget;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -113,7 +114,7 @@ final class OffsetOptions {
             List<NewOffset> offsets;
             try {
                 offsets = reset(admin, group, chosen, plans == null ? Map.of() : plans.getOrDefault(group, Map.of()));
-            } catch (Failure | NotFoundException | ApiException | UnreachableException e) {
+            } catch (RefusalException | NotFoundException | ApiException | UnreachableException e) {
                 // Continues with the other groups, and prints the offsets of each that succeeds.
                 console.out().println("\nError: " + Untrusted.visible(String.valueOf(e.getMessage())));
                 isDone = false;

@@ -1,14 +1,14 @@
-package io.moldau.cli.group;
+package io.moldau.report.action;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
-import io.moldau.cli.common.Failure;
-import io.moldau.cli.common.PartitionChoice;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
+import io.moldau.report.PartitionChoice;
+import io.moldau.report.RefusalException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +40,12 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
      * Looks up the offsets, and changes nothing.
      *
      * @param topics as {@link PartitionChoice} reads them; empty for all partitions with committed offsets
-     * @throws Failure if the group has members, or there is nothing to reset
+     * @throws RefusalException if the group has members, or there is nothing to reset
      */
     public static OffsetReset plan(Admin admin, String name, List<String> topics, ResetTarget target) {
         GroupDescription group = Futures.await(admin.groups().describe(name));
         if (!group.members().isEmpty()) {
-            throw GroupDelete.notEmpty(group);
+            throw GroupFinder.notEmpty(group);
         }
         if (group.isDead() && topics.isEmpty()) {
             throw GroupFinder.missing(admin, name);
@@ -69,7 +69,8 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                     topic -> partitions.addAll(PartitionChoice.parse(topic).find(admin)));
         }
         if (partitions.isEmpty()) {
-            throw new Failure("group " + name + " has no committed offsets: choose the partitions with --topic");
+            throw new RefusalException(
+                    "group " + name + " has no committed offsets: choose the partitions with --topic");
         }
         Map<TopicPartition, Long> starts =
                 Futures.await(admin.logs().starts(partitions)).all();
@@ -80,7 +81,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                     Long start = starts.get(partition);
                     Long end = ends.get(partition);
                     if (start == null || end == null) {
-                        throw new Failure(partition + " does not exist or has no leader: choose other "
+                        throw new RefusalException(partition + " does not exist or has no leader: choose other "
                                 + "partitions with --topic");
                     }
                     return new ResetRange(partition, committed.get(partition), start, end);
@@ -96,7 +97,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
             Futures.await(admin.groups().commit(group, chosen));
         } catch (ApiException e) {
             if (e.error() == ErrorCode.UNKNOWN_MEMBER_ID) { // a consumer has joined in the meantime
-                throw GroupDelete.notEmpty(GroupFinder.find(admin, group));
+                throw GroupFinder.notEmpty(GroupFinder.find(admin, group));
             }
             throw e;
         }

@@ -1,4 +1,4 @@
-package io.moldau.cli.group;
+package io.moldau.report.action;
 
 import io.moldau.protocol.api.TopicPartition;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
-package io.moldau.cli.group;
+package io.moldau.report.action;
 
 import io.moldau.admin.Futures;
 import io.moldau.admin.LogAdmin;
-import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Instants;
+import io.moldau.report.RefusalException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -76,7 +76,8 @@ public sealed interface ResetTarget {
         public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
             return each(logs, log -> {
                 if (log.committed() == null) {
-                    throw new Failure("the group has no committed offset in " + log.partition() + ": use --to");
+                    throw new RefusalException(
+                            "the group has no committed offset in " + log.partition() + ": use --to");
                 }
                 return log.committed() + count;
             });
@@ -95,7 +96,7 @@ public sealed interface ResetTarget {
      *
      * @param now the time to which "ago" is relative
      * @param zone of a time without a zone
-     * @throws Failure when it is none of these
+     * @throws RefusalException when it is none of these
      */
     static ResetTarget parse(String text, Instant now, ZoneId zone) {
         return switch (text) {
@@ -110,7 +111,7 @@ public sealed interface ResetTarget {
         try {
             return new AtTime(Instants.parse(text, now, zone));
         } catch (DateTimeException | ArithmeticException e) {
-            throw new Failure(
+            throw new RefusalException(
                     "'" + text + "' is not beginning, end, current, an offset, a time such as 2026-11-01T10:00,"
                             + " or how long ago, such as 15m or PT1H30M",
                     e);

@@ -1,10 +1,9 @@
-package io.moldau.cli.common;
+package io.moldau.report;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.report.TopicFinder;
 import java.util.Arrays;
 import java.util.List;
 
@@ -20,7 +19,7 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
     /**
      * Parses one choice.
      *
-     * @throws Failure when it is invalid
+     * @throws RefusalException when it is invalid
      */
     public static PartitionChoice parse(String text) {
         int colon = text.indexOf(':'); // topic names have no colon
@@ -29,7 +28,7 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
         }
         String numbers = text.substring(colon + 1);
         if (!numbers.matches(NUMBERS)) {
-            throw new Failure("'" + text + "' is not a list of partitions: use topic or topic:0,1");
+            throw new RefusalException("'" + text + "' is not a list of partitions: use topic or topic:0,1");
         }
         return new PartitionChoice(
                 text.substring(0, colon),
@@ -39,7 +38,7 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
     /**
      * The chosen partitions of the cluster.
      *
-     * @throws Failure when the topic or a partition does not exist
+     * @throws RefusalException when the topic or a partition does not exist
      */
     public List<TopicPartition> find(Admin admin) {
         return of(TopicFinder.find(admin, topic));
@@ -51,7 +50,7 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
                 found.partitions().stream().map(PartitionDescription::partition).toList();
         for (int number : numbers) {
             if (!all.contains(number)) {
-                throw new Failure(topic + " has no partition " + number + ", only 0 to " + (all.size() - 1));
+                throw new RefusalException(topic + " has no partition " + number + ", only 0 to " + (all.size() - 1));
             }
         }
         return (numbers.isEmpty() ? all : numbers)
