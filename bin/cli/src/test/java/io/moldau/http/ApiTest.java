@@ -29,12 +29,13 @@ class ApiTest {
 
     private final FakeAdmin admin = new FakeAdmin().topic("orders", 2).topic("__internal", 1);
     private final InstantSource clock = () -> Instant.ofEpochMilli(50_000);
-    private final Api api = new Api(() -> admin, new Messages(() -> admin, () -> new FakeTopic(2), clock), clock);
+    private final Api api = new Api(new Messages(visitor -> new FakeTopic(2), clock), clock);
+    private final Visitor visitor = new FakeVisitor(admin);
 
     private String get(String target) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            api.get(Query.parse("/api/v1" + target)).body().writeTo(out);
+            api.get(Query.parse("/api/v1" + target).from(visitor)).body().writeTo(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -111,7 +112,7 @@ class ApiTest {
 
         for (String target : new String[] {"/groups", "/lag"}) {
             assertThat(get(target)).startsWith("[{\"group\":\"billing\"");
-            assertThat(api.get(Query.parse("/api/v1" + target)).missing()).containsExactly(2);
+            assertThat(api.get(Query.parse("/api/v1" + target).from(visitor)).missing()).containsExactly(2);
         }
     }
 

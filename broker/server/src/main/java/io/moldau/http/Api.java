@@ -24,7 +24,6 @@ import io.moldau.report.health.HealthReport;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,13 +48,10 @@ final class Api implements Resource {
     /** The answer to a query shares the heap with the broker. */
     private static final int MAX_ANSWER_BYTES = 2 << 20;
 
-    private final Supplier<Admin> admins;
     private final Resource messages;
     private final InstantSource clock;
 
-    /** @param admins gives a client of the cluster, or throws {@link HttpException} as long as there is none */
-    Api(Supplier<Admin> admins, Resource messages, InstantSource clock) {
-        this.admins = admins;
+    Api(Resource messages, InstantSource clock) {
         this.messages = messages;
         this.clock = clock;
     }
@@ -124,7 +120,7 @@ final class Api implements Resource {
     }
 
     private Reply all(String what, Query query) {
-        Admin admin = admins.get();
+        Admin admin = query.visitor().admin();
         return switch (what) {
             case "cluster" -> Reply.json(ClusterReport.of(admin).document());
             case "health" ->
@@ -171,18 +167,18 @@ final class Api implements Resource {
             throw nothingAt(query);
         }
         int broker = Integer.parseInt(id);
-        if (Futures.await(admins.get().cluster()).brokers().stream().noneMatch(live -> live.id() == broker)) {
+        if (Futures.await(query.visitor().admin().cluster()).brokers().stream().noneMatch(live -> live.id() == broker)) {
             throw HttpException.notFound("there is no live broker " + broker + "; /api/v1/brokers lists them");
         }
-        return config(ConfigResource.broker(broker));
+        return config(ConfigResource.broker(broker), query);
     }
 
     private Reply topic(String name, String part, Query query) {
         return switch (part) {
-            case "" -> Reply.json(TopicReport.of(admins.get(), name, false).document());
+            case "" -> Reply.json(TopicReport.of(query.visitor().admin(), name, false).document());
             case "config" -> {
-                TopicFinder.find(admins.get(), name);
-                yield config(ConfigResource.topic(name));
+                TopicFinder.find(query.visitor().admin(), name);
+                yield config(ConfigResource.topic(name), query);
             }
             case "messages" -> messages.get(query);
             default -> throw nothingAt(query);
@@ -193,13 +189,13 @@ final class Api implements Resource {
         if (!part.isEmpty()) {
             throw nothingAt(query);
         }
-        Admin admin = admins.get();
+        Admin admin = query.visitor().admin();
         return Reply.json(GroupReport.of(admin, GroupFinder.find(admin, name), clock.instant())
                 .document());
     }
 
-    private Reply config(ConfigResource resource) {
-        return rows(ConfigReport.list(Futures.await(admins.get().configs().describe(resource)), Format.JSON));
+    private Reply config(ConfigResource resource, Query query) {
+        return rows(ConfigReport.list(Futures.await(query.visitor().admin().configs().describe(resource)), Format.JSON));
     }
 
     /** @param only a topic, or empty for all */

@@ -83,13 +83,43 @@ public final class BrokerHttp implements AutoCloseable {
                 .flatMap(Function.identity()));
         InstantSource clock = InstantSource.system();
         Resource messages = config.showsMessages()
-                ? new Messages(this::admin, () -> ConsumerReader.open(clientProperties), clock)
+                ? new Messages(visitor -> ConsumerReader.open(visitor.clientProperties()), clock)
                 : Messages::refuse;
-        Api api = new Api(this::admin, messages, clock);
+        Api api = new Api(messages, clock);
         this.port = HttpPort.open(
                 address,
                 new HostCheck(() -> names),
-                site(new Health(this::state), query -> metrics(), api, this::query));
+                admitting(site(new Health(this::state), query -> metrics(), api, this::query), config));
+    }
+
+    private Site admitting(Site site, HttpConfig config) {
+        Visitor shared = new Visitor() {
+            @Override
+            public Admin admin() {
+                return BrokerHttp.this.admin();
+            }
+
+            @Override
+            public Map<String, String> clientProperties() {
+                Admin unused = admin(); // refuses while the cluster cannot be read
+                return clientProperties;
+            }
+
+            @Override
+            public String name() {
+                return "";
+            }
+        };
+        return new Site(Stream.concat(
+                        Stream.of(new Route(SessionResource.PATH, false, 0, new SessionResource(config, "none"))),
+                        site.routes().stream()
+                                .map(route -> new Route(
+                                        route.path(),
+                                        route.isPublic(),
+                                        route.threads(),
+                                        query -> route.resource().get(query.from(shared)),
+                                        route.methods())))
+                .toList());
     }
 
     /** What answers which address. */
@@ -183,8 +213,7 @@ public final class BrokerHttp implements AutoCloseable {
 
     /** A query has a client of its own: on a shared connection, the other pages would wait for its response. */
     private Reply query(Query query) {
-        Admin unused = admin(); // refuses while the cluster cannot be read
-        Map<String, String> properties = new HashMap<>(clientProperties);
+        Map<String, String> properties = new HashMap<>(query.visitor().clientProperties());
         properties.put("request.timeout.ms", Integer.toString(QUERY_TIMEOUT_MS));
         try (Admin own = ClusterAdmin.of(ClientConfig.of(properties))) {
             return Api.sql(own, query);

@@ -28,10 +28,10 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,8 +54,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      * response.
      */
     private static final int TIMEOUT_SECONDS = 60;
-
-    private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
     /** Allows scripts and styles from this origin only, and forbids framing. */
     private static final String CONTENT_POLICY =
@@ -160,9 +158,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         ResponseOptions options = ResponseOptions.of(request);
         try {
             check(request);
-            Query query = Query.parse(request.uri());
+            Query query = Query.parse(request.uri())
+                    .with(
+                            request.method().equals(HttpMethod.HEAD) ? "GET" : request.method().name(),
+                            request.content().toString(StandardCharsets.UTF_8));
             Route route = site.find(query);
             checkHost(route, request.headers().get(HttpHeaderNames.HOST));
+            if (!route.methods().contains(query.method())) {
+                String allowed = String.join(", ", route.methods());
+                FullHttpResponse refusal = encode(
+                        Reply.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "possible here: " + allowed), options);
+                refusal.headers().set(HttpHeaderNames.ALLOW, allowed);
+                send(context, options, refusal, null);
+                return;
+            }
             Background own = threads.get(route);
             if (own != null) {
                 own.run(
@@ -189,9 +198,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             throw new HttpException(
                     HttpResponseStatus.FORBIDDEN,
                     "pages of other sites may link to this one, and not load parts of it");
-        }
-        if (!METHODS.contains(request.method())) {
-            throw new HttpException(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET is possible here");
         }
     }
 
@@ -241,9 +247,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                             "moldau-missing-brokers",
                             reply.missing().stream().map(String::valueOf).collect(Collectors.joining(",")));
         }
-        if (reply.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
-            response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-        }
         return response;
     }
 
@@ -281,6 +284,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return switch (refused.error()) {
             case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case INVALID_TOPIC_EXCEPTION, INVALID_GROUP_ID, INVALID_REQUEST -> HttpResponseStatus.BAD_REQUEST;
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    DELEGATION_TOKEN_AUTHORIZATION_FAILED -> HttpResponseStatus.FORBIDDEN;
             default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
     }

@@ -33,7 +33,7 @@ public final class HttpPort implements AutoCloseable {
 
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
-    private static final int MAX_BODY_BYTES = 1 << 10;
+    private static final int MAX_BODY_BYTES = 1 << 20;
 
     /** For one route of the site. */
     private static final int MAX_WAITING_REQUESTS = 64;

@@ -1,6 +1,5 @@
 package io.moldau.http;
 
-import io.moldau.admin.Admin;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.report.TopicFinder;
 import io.moldau.report.records.RecordPage;
@@ -9,7 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,12 +21,10 @@ final class Messages implements Resource {
     private static final int MAX_RECORDS = 1_000;
     private static final Duration MAX_TIME = Duration.ofSeconds(5);
 
-    private final Supplier<Admin> admins;
-    private final Supplier<RecordReader> readers;
+    private final Function<Visitor, RecordReader> readers;
     private final InstantSource clock;
 
-    Messages(Supplier<Admin> admins, Supplier<RecordReader> readers, InstantSource clock) {
-        this.admins = admins;
+    Messages(Function<Visitor, RecordReader> readers, InstantSource clock) {
         this.readers = readers;
         this.clock = clock;
     }
@@ -44,7 +41,7 @@ final class Messages implements Resource {
         String topic = query.path().get(Api.PATH.size() + 1);
         List<Integer> partitions = partitions(query, topic);
         int limit = query.number("limit", 1, MAX_RECORDS, DEFAULT_RECORDS);
-        try (RecordReader reader = readers.get()) {
+        try (RecordReader reader = readers.apply(query.visitor())) {
             return Reply.json(RecordPage.read(
                             reader,
                             topic,
@@ -60,7 +57,7 @@ final class Messages implements Resource {
     }
 
     private List<Integer> partitions(Query query, String topic) {
-        List<Integer> all = TopicFinder.find(admins.get(), topic).partitions().stream()
+        List<Integer> all = TopicFinder.find(query.visitor().admin(), topic).partitions().stream()
                 .map(PartitionDescription::partition)
                 .toList();
         String wanted = query.parameter("partition").orElse("");

@@ -7,15 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The path and the parameters of a request.
+ * A request as a resource sees it.
  *
+ * @param method one that the route allows, in upper case; GET also for HEAD
  * @param path the decoded parts between slashes; the name of a group may have a slash of its own
  * @param parameters the last value of each parameter
+ * @param body at most 1 MiB; empty without one
  */
-record Query(List<String> path, Map<String, String> parameters) {
+record Query(String method, List<String> path, Map<String, String> parameters, String body, Visitor visitor) {
 
     /**
-     * Parses the target of a request, such as {@code /topics/orders?limit=5}.
+     * Parses the target of a request, such as {@code /topics/orders?limit=5}, to a GET that nobody has sent.
      *
      * @throws HttpException when it is malformed
      */
@@ -30,10 +32,24 @@ record Query(List<String> path, Map<String, String> parameters) {
             }
             Map<String, String> parameters = new java.util.HashMap<>();
             decoder.parameters().forEach((name, values) -> parameters.put(name, values.get(values.size() - 1)));
-            return new Query(path, parameters);
+            return new Query("GET", path, parameters, "", Visitor.NOBODY);
         } catch (IllegalArgumentException e) {
             throw HttpException.badRequest("the address is malformed: " + e.getMessage());
         }
+    }
+
+    Query with(String otherMethod, String otherBody) {
+        return new Query(otherMethod, path, parameters, otherBody, visitor);
+    }
+
+    Query from(Visitor sender) {
+        return new Query(method, path, parameters, body, sender);
+    }
+
+    /** Leaves out the body, which may hold a password. */
+    @Override
+    public String toString() {
+        return method + " " + shown();
     }
 
     Optional<String> parameter(String name) {

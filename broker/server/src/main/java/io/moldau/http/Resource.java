@@ -1,6 +1,6 @@
 package io.moldau.http;
 
-/** Answers GET requests for the paths below one prefix. Called by several threads. */
+/** Answers the requests for the paths below one prefix. Called by several threads. */
 @FunctionalInterface
 interface Resource {
 

@@ -2,6 +2,7 @@ package io.moldau.http;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The routing table of an HTTP port. */
 record Site(List<Route> routes) {
@@ -13,8 +14,24 @@ record Site(List<Route> routes) {
      * @param isPublic whether it answers under any host name: what a page on the web may learn from it does no harm
      * @param threads how many requests it answers at the same time, on threads of its own, so that slow answers hold up
      *     no other route; 0 when no answer waits or takes long
+     * @param methods those that reach the resource
      */
-    record Route(List<String> path, boolean isPublic, int threads, Resource resource) {
+    record Route(List<String> path, boolean isPublic, int threads, Resource resource, List<String> methods) {
+
+        /** A route that only reads. */
+        Route(List<String> path, boolean isPublic, int threads, Resource resource) {
+            this(path, isPublic, threads, resource, List.of("GET", "HEAD"));
+        }
+
+        /** This route with further methods, such as POST. The port checks their CSRF token. */
+        Route allowing(String... further) {
+            return new Route(
+                    path,
+                    isPublic,
+                    threads,
+                    resource,
+                    Stream.concat(methods.stream(), Stream.of(further)).toList());
+        }
 
         private boolean has(List<String> wanted) {
             return wanted.size() >= path.size()

@@ -10,12 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param names host names that browsers may use, besides the bind address and the listeners' hosts
  * @param showsMessages whether it serves the records of topics
  * @param clientFile the file of client properties with which it reads the cluster; null for an anonymous client
+ * @param allowsActions whether visitors may change the cluster
  */
 public record HttpConfig(
         @Nullable HostPort address,
         List<String> names,
         boolean showsMessages,
-        @Nullable String clientFile) {
+        @Nullable String clientFile,
+        boolean allowsActions) {
+
+    /** A port that only reads. */
+    public HttpConfig(@Nullable HostPort address, List<String> names, boolean showsMessages, @Nullable String clientFile) {
+        this(address, names, showsMessages, clientFile, false);
+    }
 
     static HttpConfig of(Settings settings) {
         return new HttpConfig(
@@ -24,6 +31,7 @@ public record HttpConfig(
                         : null,
                 settings.getList("moldau.http.names"),
                 settings.getBoolean("moldau.http.messages.enable"),
-                settings.findString("moldau.http.client.config"));
+                settings.findString("moldau.http.client.config"),
+                settings.getBoolean("moldau.http.actions.enable"));
     }
 }

@@ -36,6 +36,7 @@ class KeyTableTest {
                         entry("moldau.ssl.engine", "unknown to Kafka"),
                         entry("moldau.broker.hang.timeout.ms", "unknown to Kafka"),
                         entry("moldau.http.client.config", "unknown to Kafka"),
+                        entry("moldau.http.actions.enable", "unknown to Kafka"),
                         entry("moldau.rules.interval.ms", "unknown to Kafka"),
                         entry("moldau.rules.max.rows", "unknown to Kafka"),
                         entry("moldau.rules.max.time.ms", "unknown to Kafka"),

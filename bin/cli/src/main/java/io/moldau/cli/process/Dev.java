@@ -179,6 +179,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty(
                 "listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://localhost:" + (port == 0 ? 0 : port + id));
         properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
+        properties.setProperty("moldau.http.actions.enable", "true");
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty(Feature.GROUPS.key(), "1");
