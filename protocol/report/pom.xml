@@ -9,11 +9,12 @@
   </parent>
 
   <artifactId>moldau-report</artifactId>
-  <description>What there is to say about a cluster, once for the commands and for the HTTP port</description>
+  <description>What there is to say about a cluster and to do with it, once for the commands and for the HTTP port</description>
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-consumer-client</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-producer-client</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
   </dependencies>
 </project>

@@ -28,7 +28,7 @@ final class LayerRules {
                 moduleDependsOnlyOn("consumer", "config", "protocol"),
                 moduleDependsOnlyOn("broker", "config", "protocol", "controller"),
                 moduleDependsOnlyOn("admin", "config", "protocol", "controller"),
-                moduleDependsOnlyOn("report", "config", "protocol", "admin", "consumer"),
+                moduleDependsOnlyOn("report", "config", "protocol", "admin", "consumer", "producer"),
                 onlyCommandsDependOnCommands(),
                 nothingDependsOnTheGenerator(),
                 brokerPackageDoesNotDependOn("log", "network", "api", "partition", "metadata", "metrics"),

@@ -15,6 +15,7 @@ import io.moldau.config.KeyTable;
 import io.moldau.config.UpdateScope;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
+import io.moldau.report.KeyFinder;
 import io.moldau.report.Listing;
 import io.moldau.report.Quantity;
 import io.moldau.report.TopicFinder;

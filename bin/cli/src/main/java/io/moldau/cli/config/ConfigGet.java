@@ -10,6 +10,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.config.ConfigSource;
 import io.moldau.report.ConfigReport;
+import io.moldau.report.KeyFinder;
 import io.moldau.report.TopicFinder;
 import java.util.List;
 import picocli.CommandLine.Command;

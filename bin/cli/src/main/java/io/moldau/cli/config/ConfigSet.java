@@ -13,6 +13,7 @@ import io.moldau.config.KeyTable;
 import io.moldau.config.TopicConfig;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
+import io.moldau.report.KeyFinder;
 import io.moldau.report.TopicFinder;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

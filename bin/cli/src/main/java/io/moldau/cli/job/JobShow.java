@@ -6,6 +6,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.report.Format;
+import io.moldau.report.JobId;
 import io.moldau.report.Json;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -5,6 +5,8 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Pause;
+import io.moldau.report.placement.BrokerMoves;
+import io.moldau.report.placement.Layout;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -5,8 +5,11 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.report.Pause;
+import io.moldau.report.placement.Layout;
+import io.moldau.report.placement.Plan;
+import io.moldau.report.placement.Plan.Move;
+import io.moldau.report.placement.PlanExecutor;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +92,7 @@ abstract class BrokerPlanCommand extends AdminCommand {
         if (execute) {
             PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
             mover.removeLeftovers();
-            if (mover.run(plan, moving, options)) {
+            if (options.run(mover, plan, moving, console.err())) {
                 console.err().println(done(broker));
             }
         }

@@ -4,6 +4,8 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.report.Pause;
+import io.moldau.report.placement.BrokerMoves;
+import io.moldau.report.placement.Layout;
 import java.time.InstantSource;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -15,6 +15,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Pause;
 import io.moldau.report.Quantity;
+import io.moldau.report.placement.CopyProgress;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -7,6 +7,7 @@ import io.moldau.cli.placement.LogDirMoves.Replica;
 import io.moldau.report.Format;
 import io.moldau.report.Listing;
 import io.moldau.report.Quantity;
+import io.moldau.report.placement.Plan;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.HashMap;

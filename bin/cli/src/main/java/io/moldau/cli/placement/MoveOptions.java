@@ -1,5 +1,10 @@
 package io.moldau.cli.placement;
 
+import io.moldau.cli.common.ExitHook;
+import io.moldau.report.placement.Plan;
+import io.moldau.report.placement.PlanExecutor;
+import java.io.PrintStream;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -50,5 +55,28 @@ final class MoveOptions {
 
     boolean isWaiting() {
         return !noWait;
+    }
+
+    /**
+     * Carries out a plan as these options say.
+     *
+     * @param earlier moves that have begun already, to throttle and to wait for as well
+     * @return whether there were moves and they have completed
+     */
+    @SuppressWarnings("try") // used only for its close
+    boolean run(PlanExecutor mover, Plan plan, List<Plan.Move> earlier, PrintStream err) {
+        PlanExecutor.Begun begun = mover.begin(plan, earlier, throttle);
+        if (noWait && begun.isCopying()) {
+            if (!begun.moves().isEmpty()) {
+                err.println("The move has begun. " + mover.followUpHint(begun));
+            }
+            begun.requireAccepted();
+            return false;
+        }
+        Runnable notice = () -> err.println("The move goes on without this command. " + mover.followUpHint(begun));
+        try (ExitHook hook = new ExitHook("interrupted", notice)) {
+            mover.finish(begun);
+        }
+        return !begun.moves().isEmpty();
     }
 }

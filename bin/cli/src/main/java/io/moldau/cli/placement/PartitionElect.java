@@ -15,6 +15,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Listing;
 import io.moldau.report.PartitionChoice;
+import io.moldau.report.action.ElectionPreview;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

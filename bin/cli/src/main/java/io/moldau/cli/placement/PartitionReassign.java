@@ -9,13 +9,16 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.cli.placement.LogDirMoves.Replica;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Format;
 import io.moldau.report.Listing;
 import io.moldau.report.PartitionChoice;
 import io.moldau.report.Pause;
+import io.moldau.report.placement.Layout;
+import io.moldau.report.placement.Plan;
+import io.moldau.report.placement.Plan.Move;
+import io.moldau.report.placement.PlanExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -138,7 +141,7 @@ public final class PartitionReassign extends AdminCommand {
                 mover.removeLeftovers();
                 // First, so that a new replica is created in its directory and not copied twice.
                 withinBrokers.begin(logDirs, options);
-                mover.run(plan, moving, options);
+                options.run(mover, plan, moving, console.err());
                 if (!logDirs.isEmpty()) {
                     withinBrokers.run(logDirs, options, clock, pause);
                 }

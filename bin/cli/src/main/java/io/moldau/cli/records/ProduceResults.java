@@ -1,7 +1,7 @@
 package io.moldau.cli.records;
 
 import io.moldau.cli.common.Console;
-import io.moldau.cli.records.RecordWriter.Stored;
+import io.moldau.report.records.RecordWriter.Stored;
 import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,7 @@ package io.moldau.cli.records;
 
 import io.moldau.report.records.RecordReader;
 import io.moldau.report.records.RecordReader.Incoming;
+import io.moldau.report.records.RecordWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

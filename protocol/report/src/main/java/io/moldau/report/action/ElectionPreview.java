@@ -1,4 +1,4 @@
-package io.moldau.cli.placement;
+package io.moldau.report.action;
 
 import io.moldau.admin.ElectionPlan;
 import io.moldau.admin.ElectionPlan.Candidate;
@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Puts the plan of an unclean election into words: where each log ends, and what would be lost. */
-final class ElectionPreview {
+public final class ElectionPreview {
 
     private ElectionPreview() {}
 
     /** One line for the partition, one for each replica, and one for the loss. */
-    static List<String> lines(TopicPartition partition, ElectionPlan plan) {
+    public static List<String> lines(TopicPartition partition, ElectionPlan plan) {
         List<String> lines = new ArrayList<>();
         ApiException refusal = plan.refusal();
         lines.add(partition + ": "
@@ -29,7 +29,7 @@ final class ElectionPreview {
         return lines;
     }
 
-    static Optional<Candidate> leader(ElectionPlan plan) {
+    public static Optional<Candidate> leader(ElectionPlan plan) {
         return plan.candidates().stream()
                 .filter(each -> each.brokerId() == plan.leader())
                 .findFirst();
@@ -51,7 +51,7 @@ final class ElectionPreview {
     }
 
     /** The records that the partition would lack under {@code leader}, as far as the live replicas show. */
-    static String loss(ElectionPlan plan, Candidate leader) {
+    public static String loss(ElectionPlan plan, Candidate leader) {
         if (leader.status() != Status.HAS_LOG) {
             return "whatever broker " + leader.brokerId() + " lacks";
         }

@@ -1,8 +1,7 @@
-package io.moldau.cli.job;
+package io.moldau.report;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
-import io.moldau.cli.common.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -10,23 +9,27 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The id of a job as a user has typed it, with the kind and the broker that it names. */
-record JobId(String text, String kind, int broker) {
+public record JobId(String text, String kind, int broker) {
     private static final Pattern FORM = Pattern.compile("([a-z]+)-(\\d{1,10})-\\d+");
 
-    /** @throws Failure if the text is no job id */
-    static JobId parse(String text) {
+    /**
+     * Parses an id.
+     *
+     * @throws RefusalException if the text is none
+     */
+    public static JobId parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || Long.parseLong(parts.group(2)) > Integer.MAX_VALUE) {
-            throw new Failure("'" + text + "' is not the id of a job, such as scan-1-7");
+            throw new RefusalException("'" + text + "' is not the id of a job, such as scan-1-7");
         }
         return new JobId(text, parts.group(1), Integer.parseInt(parts.group(2)));
     }
 
-    /** The job's rows by relation. Throws a {@link Failure} if there is no such job. */
-    Map<String, List<Map<String, @Nullable Object>>> describe(Admin admin) {
+    /** The job's rows by relation. Throws a {@link RefusalException} if there is no such job. */
+    public Map<String, List<Map<String, @Nullable Object>>> describe(Admin admin) {
         var relations = Futures.await(admin.jobs().describe(broker, text));
         if (relations.isEmpty()) {
-            throw new Failure("there is no job " + text + "; moldau job list --all shows the recent ones");
+            throw new RefusalException("there is no job " + text + "; moldau job list --all shows the recent ones");
         }
         return relations;
     }

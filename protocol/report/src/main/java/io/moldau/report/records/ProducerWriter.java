@@ -1,4 +1,4 @@
-package io.moldau.cli.records;
+package io.moldau.report.records;
 
 import io.moldau.config.ProducerConfig;
 import io.moldau.producer.Producer;

@@ -1,6 +1,5 @@
-package io.moldau.cli.records;
+package io.moldau.report.records;
 
-import io.moldau.report.records.Header;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Format;
@@ -42,7 +42,8 @@ public record Plan(List<Move> moves) {
         }
     }
 
-    boolean isEmpty() {
+    /** Whether nothing changes. */
+    public boolean isEmpty() {
         return moves.isEmpty();
     }
 
@@ -61,7 +62,7 @@ public record Plan(List<Move> moves) {
     }
 
     /** Such as "12 partitions, 3 GiB to copy". */
-    String summary() {
+    public String summary() {
         String count = moves.size() == 1 ? "1 partition" : moves.size() + " partitions";
         return count
                 + (moves.stream().anyMatch(Move::isCopying)
@@ -69,16 +70,25 @@ public record Plan(List<Move> moves) {
                         : ", nothing to copy");
     }
 
-    /** @param isExecuted whether the plan is carried out, for programs */
-    void print(Format format, boolean isExecuted, PrintStream out) {
+    /** One row for each partition. */
+    public Listing listing() {
         Listing listing = new Listing("topic", "partition", "from", "to", "bytes");
         moves.forEach(move -> listing.row(
                 move.partition().topic(), move.partition().partition(), move.from(), move.to(), move.bytes()));
-        print(listing, bytes(), format, isExecuted, out);
+        return listing;
+    }
+
+    /**
+     * Prints the moves.
+     *
+     * @param isExecuted whether the plan is carried out, for programs
+     */
+    public void print(Format format, boolean isExecuted, PrintStream out) {
+        print(listing(), bytes(), format, isExecuted, out);
     }
 
     /** Prints the moves of any plan, which copy so many bytes. */
-    static void print(Listing listing, long bytes, Format format, boolean isExecuted, PrintStream out) {
+    public static void print(Listing listing, long bytes, Format format, boolean isExecuted, PrintStream out) {
         if (format == Format.JSON) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("executed", isExecuted);

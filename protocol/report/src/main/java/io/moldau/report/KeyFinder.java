@@ -1,7 +1,6 @@
-package io.moldau.cli.config;
+package io.moldau.report;
 
 import io.moldau.admin.ConfigResource;
-import io.moldau.cli.common.Failure;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.GroupOverrides;
 import io.moldau.config.KeyTable;
@@ -10,13 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds the key that a user typed, and suggests the right one when there is none of that name. */
-final class KeyFinder {
+public final class KeyFinder {
 
     private static final int MAX_SUGGESTIONS = 5;
 
     private KeyFinder() {}
 
-    static KeyTable table(ConfigResource resource) {
+    /** The keys that a resource has. */
+    public static KeyTable table(ConfigResource resource) {
         return switch (resource.type()) {
             case TOPIC -> KeyTable.topic();
             case GROUP -> KeyTable.group();
@@ -26,13 +26,13 @@ final class KeyFinder {
     }
 
     /** What has the keys of a table, as its option names it. */
-    static String owner(KeyTable table) {
+    public static String owner(KeyTable table) {
         return Map.of(KeyTable.topic(), "topic", KeyTable.group(), "group", KeyTable.subscription(), "subscription")
                 .getOrDefault(table, "broker");
     }
 
     /** The table that has the key, or a similar key; the topic table if both have it. */
-    static KeyTable tableOf(String name) {
+    public static KeyTable tableOf(String name) {
         for (KeyTable table : List.of(KeyTable.group(), KeyTable.subscription())) {
             if (table.find(name) != null) {
                 return table;
@@ -47,21 +47,21 @@ final class KeyFinder {
     /**
      * The key of this name.
      *
-     * @throws Failure with a suggestion if there is none
+     * @throws RefusalException with a suggestion if there is none
      */
-    static ConfigKey find(KeyTable table, String name) {
+    public static ConfigKey find(KeyTable table, String name) {
         ConfigKey key = table.find(name);
         if (key == null && table == KeyTable.group()) {
-            throw new Failure(GroupOverrides.whyUnknown(name));
+            throw new RefusalException(GroupOverrides.whyUnknown(name));
         } else if (key == null) {
-            throw new Failure(owner(table) + "s have no key " + name
+            throw new RefusalException(owner(table) + "s have no key " + name
                     + suggestion(table, name).orElse("; moldau config get --all shows all keys"));
         }
         return key;
     }
 
     /** Refuses a name that is probably misspelt. A broker accepts others, which may belong to a plug-in. */
-    static void check(KeyTable table, String name) {
+    public static void check(KeyTable table, String name) {
         if (table != KeyTable.broker() || suggestion(table, name).isPresent()) {
             find(table, name);
         }

@@ -1,14 +1,14 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.config.ConfigSource;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.placement.Plan.Move;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Collection;

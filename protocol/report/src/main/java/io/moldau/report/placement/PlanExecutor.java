@@ -1,16 +1,15 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.UnreachableException;
-import io.moldau.cli.common.ExitHook;
-import io.moldau.cli.common.Failure;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Pause;
 import io.moldau.report.Quantity;
+import io.moldau.report.RefusalException;
+import io.moldau.report.placement.Plan.Move;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,12 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a {@link Plan} and waits for its end. The cluster itself moves the replicas: when this process ends
  * early, the move goes on, and with it the throttle, which the next command removes.
  */
-final class PlanExecutor {
+public final class PlanExecutor {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final long REPORT_MS = 5000;
@@ -44,8 +44,12 @@ final class PlanExecutor {
     private final InstantSource clock;
     private final Pause pause;
 
-    /** @param err receives the progress */
-    PlanExecutor(Admin admin, PrintStream err, InstantSource clock, Pause pause) {
+    /**
+     * An executor for one thread at a time.
+     *
+     * @param err receives the progress
+     */
+    public PlanExecutor(Admin admin, PrintStream err, InstantSource clock, Pause pause) {
         this.admin = admin;
         this.throttle = new Throttle(admin, err);
         this.err = err;
@@ -54,79 +58,109 @@ final class PlanExecutor {
     }
 
     /** Removes the throttle of a move that completed after its command had exited. */
-    void removeLeftovers() {
+    public void removeLeftovers() {
         if (throttle.removeLeftovers()) {
             err.println("Removed the throttle that an earlier move had left.");
         }
     }
 
     /**
-     * Carries out a plan; waits until the replicas are copied, unless the options say otherwise, and lets the preferred
-     * leaders take over.
+     * Throttles the moves of a plan and hands them to the controller. If that fails, no throttle stays.
      *
      * @param earlier moves that have begun already, to throttle and to wait for as well
-     * @return whether there were moves and they have completed
-     * @throws Failure if the controller refuses a partition, or a preferred leader does not take over, after the others
-     *     have moved
+     * @param limit bytes per second, or null for none
      */
-    boolean run(Plan plan, List<Move> earlier, MoveOptions options) {
+    public Begun begin(Plan plan, List<Move> earlier, @Nullable Long limit) {
         List<Move> moves = new ArrayList<>(earlier);
         moves.addAll(plan.moves());
         boolean isCopying = moves.stream().anyMatch(Move::isCopying);
-        Long limit = options.throttle();
         boolean isThrottled = limit != null && isCopying;
-        if (limit != null && isThrottled) {
-            throttle.apply(moves, limit);
-        }
         Map<TopicPartition, List<Integer>> targets = plan.targets();
-        Map<TopicPartition, ApiException> refused =
-                targets.isEmpty() ? Map.of() : Futures.await(admin.partitions().reassign(targets));
+        Map<TopicPartition, ApiException> refused;
+        try {
+            if (limit != null && isThrottled) {
+                throttle.apply(moves, limit);
+            }
+            refused = targets.isEmpty()
+                    ? Map.of()
+                    : Futures.await(admin.partitions().reassign(targets));
+        } catch (ApiException e) {
+            throw isThrottled ? withoutThrottle(e) : e;
+        }
         refused.forEach((partition, reason) -> err.println("moldau: " + partition + ": " + reason.getMessage()));
         moves.removeIf(move -> refused.containsKey(move.partition()));
-        boolean isAwaited = options.isWaiting() || !isCopying;
-        int notElected = 0;
-        if (isAwaited) {
-            await(moves, isThrottled);
-            notElected = elect(moves);
+        return new Begun(
+                moves, isCopying, isThrottled, refused.size(), plan.moves().size());
+    }
+
+    private ApiException withoutThrottle(ApiException failure) {
+        try {
             throttle.removeLeftovers();
-        } else if (!moves.isEmpty()) {
-            err.println("The move has begun. " + followUpHint(isThrottled));
+        } catch (ApiException | UnreachableException e) {
+            err.println("moldau: the throttle may still be set: " + e.getMessage());
         }
-        if (!refused.isEmpty()) {
-            throw new Failure("the controller refused " + refused.size() + " of "
-                    + plan.moves().size() + " partitions");
+        return failure;
+    }
+
+    /**
+     * Moves that the cluster carries out.
+     *
+     * @param isCopying whether replicas are copied, which may take hours
+     * @param refused how many of the {@code planned} partitions the controller has refused
+     */
+    public record Begun(List<Move> moves, boolean isCopying, boolean isThrottled, int refused, int planned) {
+
+        /** Throws a {@link RefusalException} if the controller has refused a partition. */
+        public void requireAccepted() {
+            if (refused > 0) {
+                throw new RefusalException("the controller refused " + refused + " of " + planned + " partitions");
+            }
         }
+    }
+
+    /**
+     * Waits until the replicas are copied, lets the preferred leaders take over, and removes the throttle.
+     *
+     * @throws RefusalException if the controller has refused a partition, or a preferred leader does not take over,
+     *     after the others have moved
+     */
+    public void finish(Begun begun) {
+        await(begun.moves());
+        int notElected;
+        try {
+            notElected = elect(begun.moves());
+        } catch (ApiException e) {
+            throw withoutThrottle(e);
+        }
+        throttle.removeLeftovers();
+        begun.requireAccepted();
         if (notElected > 0) {
-            throw new Failure(
+            throw new RefusalException(
                     (notElected == 1 ? "1 partition keeps its leader" : notElected + " partitions keep their leader")
                             + " for now; run this again when their first replicas are in sync");
         }
-        return isAwaited && !moves.isEmpty();
     }
 
-    private String followUpHint(boolean isThrottled) {
+    /** What an operator does who does not wait for {@link #finish}. */
+    public String followUpHint(Begun begun) {
         return "moldau partition reassign --list shows what is left"
-                + (isThrottled ? ", and removes the throttle at the end." + throttle.leftoverWarning() : ".");
+                + (begun.isThrottled() ? ", and removes the throttle at the end." + throttle.leftoverWarning() : ".");
     }
 
-    @SuppressWarnings("try") // used only for its close
-    private void await(List<Move> moves, boolean isThrottled) {
+    private void await(List<Move> moves) {
         Map<TopicPartition, List<Integer>> adding = new HashMap<>();
         moves.forEach(move -> adding.put(move.partition(), move.adding()));
         long startMs = clock.millis();
         long reportMs = startMs;
         CopyProgress progress = new CopyProgress(adding, startMs);
-        Runnable notice = () -> err.println("The move goes on without this command. " + followUpHint(isThrottled));
-        try (ExitHook hook = new ExitHook("interrupted", notice)) {
-            for (int left = countLeft(adding.keySet()); left > 0; left = countLeft(adding.keySet())) {
-                if (clock.millis() >= reportMs) {
-                    err.println(progress.describe(
-                            left, Futures.await(admin.logs().directories()).found(), clock.millis()));
-                    // A move of hours needs fewer lines.
-                    reportMs = clock.millis() + Math.max(REPORT_MS, (clock.millis() - startMs) / 10);
-                }
-                pause.sleep(POLL);
+        for (int left = countLeft(adding.keySet()); left > 0; left = countLeft(adding.keySet())) {
+            if (clock.millis() >= reportMs) {
+                err.println(progress.describe(
+                        left, Futures.await(admin.logs().directories()).found(), clock.millis()));
+                // A move of hours needs fewer lines.
+                reportMs = clock.millis() + Math.max(REPORT_MS, (clock.millis() - startMs) / 10);
             }
+            pause.sleep(POLL);
         }
         if (!adding.isEmpty()) {
             err.println("Moved " + (adding.size() == 1 ? "1 partition" : adding.size() + " partitions") + " in "

@@ -1,4 +1,4 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,9 +9,9 @@ import io.moldau.admin.LogDirDescription.ReplicaLog;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.report.placement.Plan.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import io.moldau.admin.LogDirDescription;
 import io.moldau.protocol.api.TopicPartition;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /** How far new replicas have been copied, by the sizes of their logs. */
-final class CopyProgress {
+public final class CopyProgress {
 
     private final Map<TopicPartition, List<Integer>> adding;
     private final long startMs;
@@ -44,7 +44,8 @@ final class CopyProgress {
                 + Quantity.bytes(total) + " copied" + timeLeft(total - copied, copied - copiedAtStart, nowMs - startMs);
     }
 
-    static String timeLeft(long left, long copied, long elapsedMs) {
+    /** Such as ", 2 min left", from bytes and milliseconds; empty as long as nothing is copied. */
+    public static String timeLeft(long left, long copied, long elapsedMs) {
         return copied <= 0 || elapsedMs <= 0
                 ? ""
                 : ", " + Quantity.duration((long) ((double) left / copied * elapsedMs)) + " left";

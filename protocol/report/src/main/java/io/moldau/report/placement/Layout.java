@@ -1,4 +1,4 @@
-package io.moldau.cli.placement;
+package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
@@ -8,8 +8,8 @@ import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
-import io.moldau.cli.placement.Plan.Move;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.placement.Plan.Move;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a cluster and their sizes, with the changes that are planned. A partition that is moving counts on
  * its target brokers. One thread.
  */
-final class Layout {
+public final class Layout {
 
     /**
      * A partition.
@@ -38,7 +38,7 @@ final class Layout {
      * @param inSync the current in-sync replicas
      * @param size in bytes
      */
-    record PartitionInfo(TopicPartition id, List<Integer> from, int leader, List<Integer> inSync, long size) {}
+    public record PartitionInfo(TopicPartition id, List<Integer> from, int leader, List<Integer> inSync, long size) {}
 
     /** The load of a broker. */
     private static final class Load {
@@ -81,7 +81,7 @@ final class Layout {
     }
 
     /** Asks the cluster for its layout. */
-    static Layout of(Admin admin) {
+    public static Layout of(Admin admin) {
         // Reads the reassignments first: the replicas of a moving partition include those being removed.
         Map<TopicPartition, Reassignment> reassignments =
                 Futures.await(admin.partitions().reassignments());
@@ -111,7 +111,8 @@ final class Layout {
         }
     }
 
-    boolean isAlive(int broker) {
+    /** Whether the broker runs. */
+    public boolean isAlive(int broker) {
         return loads.containsKey(broker);
     }
 
@@ -120,38 +121,40 @@ final class Layout {
     }
 
     /** Such as "the live ones are 1, 2, 3", for messages. */
-    String describeLiveBrokers() {
+    public String describeLiveBrokers() {
         return "the live ones are "
                 + loads.keySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    boolean has(TopicPartition id) {
+    /** Whether the partition exists. */
+    public boolean has(TopicPartition id) {
         return partitions.containsKey(id);
     }
 
     /** Whether a reassignment had begun before the plan. */
-    boolean isMoving(TopicPartition id) {
+    public boolean isMoving(TopicPartition id) {
         return reassignments.containsKey(id);
     }
 
     /** The partitions, largest first: the small ones then even out the remaining imbalance. */
-    List<PartitionInfo> partitions() {
+    public List<PartitionInfo> partitions() {
         return partitions.values().stream()
                 .sorted(Comparator.comparingLong(PartitionInfo::size).reversed().thenComparing(PartitionInfo::id))
                 .toList();
     }
 
-    PartitionInfo partition(TopicPartition id) {
+    /** A partition that {@link #has} knows. */
+    public PartitionInfo partition(TopicPartition id) {
         return Objects.requireNonNull(partitions.get(id));
     }
 
     /** The replicas after the plan, the preferred leader first. */
-    List<Integer> target(TopicPartition id) {
+    public List<Integer> target(TopicPartition id) {
         return Objects.requireNonNull(targets.get(id));
     }
 
     /** The reassignments that had begun before the plan, of the partitions that are {@code wanted}. */
-    List<Move> ongoingMoves(BiPredicate<TopicPartition, Reassignment> wanted) {
+    public List<Move> ongoingMoves(BiPredicate<TopicPartition, Reassignment> wanted) {
         List<Move> ongoingMoves = new ArrayList<>();
         partitions.forEach((id, partition) -> {
             Reassignment moving = reassignments.get(id);
@@ -163,7 +166,7 @@ final class Layout {
     }
 
     /** Assigns these replicas to a partition in the plan, with the first as its leader. */
-    void place(TopicPartition id, List<Integer> replicas) {
+    public void place(TopicPartition id, List<Integer> replicas) {
         planned.add(id);
         count(id, target(id), -1);
         targets.put(id, List.copyOf(replicas));
@@ -232,7 +235,7 @@ final class Layout {
     }
 
     /** The partitions whose replicas or leader the plan changes. */
-    Plan plan() {
+    public Plan plan() {
         return new Plan(partitions.values().stream()
                 .filter(partition -> !partition.from().equals(target(partition.id()))
                         || (planned.contains(partition.id())
