@@ -249,6 +249,9 @@ class ReleasedJsonIT {
         route("/api/v1/topics/{topic}/messages", "orders");
         route("/api/v1/topics/{topic}/messages", "large");
         route("/api/v1/groups/{group}", "reading");
+        fields.add("/api/v1/rates", get("/api/v1/rates", "\"records_per_second\":0"));
+        fields.add("/api/v1/history", get("/api/v1/history", ROW));
+        routes.addAll(List.of("/api/v1/history", "/api/v1/rates"));
         route("/api/v1/groups?group={group}", "reading");
         route("/api/v1/query?sql={sql}", "select+1");
         routes.add("/api/v1/query");

@@ -114,6 +114,10 @@ final class Api implements Resource {
                         "/api/v1/groups/{group}",
                         "A group with its members, and its lag in each partition; also at /api/v1/groups?group=, for"
                                 + " names such as .. that mean something else in a path")
+                .row(
+                        "/api/v1/history",
+                        "The last hours of throughput, lag and disk use; of one topic, group or broker with ?topic=, ?group= or ?broker=")
+                .row("/api/v1/rates", "What producers write to each topic, as of the latest sample of the history")
                 .row("/api/v1/schema", "The relations that queries read")
                 .row("/api/v1/query", "The answer to the SQL query in ?sql=")
                 .row("/api/v1/lag", "The lag of all groups, in records and in seconds");
@@ -167,7 +171,8 @@ final class Api implements Resource {
             throw nothingAt(query);
         }
         int broker = Integer.parseInt(id);
-        if (Futures.await(query.visitor().admin().cluster()).brokers().stream().noneMatch(live -> live.id() == broker)) {
+        if (Futures.await(query.visitor().admin().cluster()).brokers().stream()
+                .noneMatch(live -> live.id() == broker)) {
             throw HttpException.notFound("there is no live broker " + broker + "; /api/v1/brokers lists them");
         }
         return config(ConfigResource.broker(broker), query);
@@ -175,7 +180,8 @@ final class Api implements Resource {
 
     private Reply topic(String name, String part, Query query) {
         return switch (part) {
-            case "" -> Reply.json(TopicReport.of(query.visitor().admin(), name, false).document());
+            case "" ->
+                Reply.json(TopicReport.of(query.visitor().admin(), name, false).document());
             case "config" -> {
                 TopicFinder.find(query.visitor().admin(), name);
                 yield config(ConfigResource.topic(name), query);
@@ -195,7 +201,8 @@ final class Api implements Resource {
     }
 
     private Reply config(ConfigResource resource, Query query) {
-        return rows(ConfigReport.list(Futures.await(query.visitor().admin().configs().describe(resource)), Format.JSON));
+        return rows(ConfigReport.list(
+                Futures.await(query.visitor().admin().configs().describe(resource)), Format.JSON));
     }
 
     /** @param only a topic, or empty for all */

@@ -59,6 +59,7 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile @Nullable Admin admin;
     private volatile @Nullable GroupLagReader lags;
     private volatile Map<String, String> clientProperties = Map.of();
+    private final HistoryResource history = new HistoryResource();
     private final HttpPort port;
 
     /**
@@ -85,7 +86,7 @@ public final class BrokerHttp implements AutoCloseable {
         Resource messages = config.showsMessages()
                 ? new Messages(visitor -> ConsumerReader.open(visitor.clientProperties()), clock)
                 : Messages::refuse;
-        Api api = new Api(messages, clock);
+        Resource api = history.before(new Api(messages, clock));
         this.port = HttpPort.open(
                 address,
                 new HostCheck(() -> names),
@@ -157,6 +158,7 @@ public final class BrokerHttp implements AutoCloseable {
     public void onStarted(Broker started) {
         names = lowerCase(
                 Stream.concat(names.stream(), started.advertised().stream().map(Endpoint::host)));
+        history.start(started, InstantSource.system());
         try {
             connect(started);
         } catch (ConfigException e) {
@@ -279,6 +281,7 @@ public final class BrokerHttp implements AutoCloseable {
 
     @Override
     public void close() {
+        history.close();
         GroupLagReader reader = lags;
         if (reader != null) {
             reader.close();

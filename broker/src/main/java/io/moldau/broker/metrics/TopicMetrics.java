@@ -59,6 +59,13 @@ public final class TopicMetrics {
         return group.rate(metric.metricName(), "topic", topic);
     }
 
+    /** The count of a topic's metric; 0 if this broker has no replica of it. Any thread. */
+    @SuppressWarnings("ReferenceEquality") // the totals stand in for a topic that is gone
+    long count(String topic, TopicMetric metric) {
+        Counters<TopicMetric> counters = metrics.of(topic);
+        return counters == metrics.total() ? 0 : counters.get(metric);
+    }
+
     private void add(String name, Topic topic) {
         for (TopicMetric metric : TopicMetric.values()) {
             if (metric.isPerTopic() && topic.counters().get(metric) > 0) {

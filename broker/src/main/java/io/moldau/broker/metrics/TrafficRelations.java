@@ -136,6 +136,14 @@ public record TrafficRelations(
                         "Records from producers",
                         topic -> topics.rate(topic, TopicMetric.MESSAGES_IN))
                 .real("bytes_in_per_sec", "Bytes from producers", topic -> topics.rate(topic, TopicMetric.BYTES_IN))
-                .real("bytes_out_per_sec", "Bytes to consumers", topic -> topics.rate(topic, TopicMetric.BYTES_OUT));
+                .real("bytes_out_per_sec", "Bytes to consumers", topic -> topics.rate(topic, TopicMetric.BYTES_OUT))
+                .integer(
+                        "records_in",
+                        "All records from producers since the broker started or got the topic",
+                        topic -> topics.count(topic, TopicMetric.MESSAGES_IN))
+                .integer(
+                        "bytes_in",
+                        "All bytes from producers in that time",
+                        topic -> topics.count(topic, TopicMetric.BYTES_IN));
     }
 }
