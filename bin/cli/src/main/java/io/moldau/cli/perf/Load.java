@@ -51,11 +51,20 @@ public record Load(String topic, long records, LongFunction<byte[]> values, doub
      * @return all measurements together
      * @throws Failure if a record is not stored
      */
-    @SuppressWarnings("try") // progress is used only for its close
     public Measurement run(Producer<byte[], byte[]> producer, int seconds, Consumer<Measurement> progress) {
+        return run(producer, seconds, progress, total -> {});
+    }
+
+    /** Also gives {@code interrupted} the total so far, if a signal ends the process. */
+    @SuppressWarnings("try") // progress is used only for its close
+    Measurement run(
+            Producer<byte[], byte[]> producer,
+            int seconds,
+            Consumer<Measurement> progress,
+            Consumer<Measurement> interrupted) {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Meter meter = new Meter(System.nanoTime());
-        try (Progress shown = new Progress(meter, seconds, progress)) {
+        try (Progress shown = new Progress(meter, seconds, progress, interrupted)) {
             write(producer, meter, failure);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -68,6 +68,7 @@ public record Measurement(Histogram latencies, long bytes, long durationNanos) {
                     .row(values.values().toArray())
                     .print(Format.TEXT, out);
         }
+        out.flush();
     }
 
     private static double rounded(double value) {

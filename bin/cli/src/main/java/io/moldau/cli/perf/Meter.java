@@ -41,6 +41,6 @@ final class Meter {
     /** All records. */
     synchronized Measurement total(long nowNanos) {
         next(nowNanos);
-        return new Measurement(all, bytes.sum(), nowNanos - startNanos);
+        return new Measurement(all.copy(), bytes.sum(), nowNanos - startNanos);
     }
 }

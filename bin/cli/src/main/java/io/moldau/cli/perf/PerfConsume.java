@@ -57,7 +57,7 @@ public final class PerfConsume implements Callable<Integer> {
             long read = 0;
             Meter meter = new Meter(System.nanoTime());
             try (Progress progress =
-                    new Progress(meter, 1, each -> console.err().println(each.line(false)))) {
+                    new Progress(meter, 1, each -> console.err().println(each.line(false)), this::print)) {
                 while (read < records && !isAtEnd(consumer, ends, timeout)) {
                     for (ConsumerRecord<Integer, Integer> record : consumer.poll(POLL)) {
                         meter.add(0, size(record));
@@ -65,9 +65,13 @@ public final class PerfConsume implements Callable<Integer> {
                     }
                 }
             }
-            meter.total(System.nanoTime()).print(false, format.format(), console.out());
+            print(meter.total(System.nanoTime()));
         }
         return 0;
+    }
+
+    private void print(Measurement total) {
+        total.print(false, format.format(), console.out());
     }
 
     /** A consumer that returns the sizes of keys and values, and copies none. */

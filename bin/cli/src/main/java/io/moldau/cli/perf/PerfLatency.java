@@ -87,12 +87,16 @@ public final class PerfLatency implements Callable<Integer> {
             writer.setDaemon(true);
             writer.start();
             try (Progress progress =
-                    new Progress(meter, 1, each -> console.err().println(each.line(true)))) {
+                    new Progress(meter, 1, each -> console.err().println(each.line(true)), this::print)) {
                 read(consumer, records, run, failure, meter);
             }
-            meter.total(System.nanoTime()).print(true, format.format(), console.out());
+            print(meter.total(System.nanoTime()));
         }
         return 0;
+    }
+
+    private void print(Measurement total) {
+        total.print(true, format.format(), console.out());
     }
 
     private void write(

@@ -42,9 +42,12 @@ public final class PerfProduce implements Callable<Integer> {
         target.partitions(console, admins);
         try (Producer<byte[], byte[]> producer = Producers.open(
                 ProducerConfig.of(target.properties(console)), (topic, key) -> key, (topic, value) -> value)) {
-            workload.run(producer, 1, each -> console.err().println(each.line(true)))
-                    .print(true, format.format(), console.out());
+            print(workload.run(producer, 1, each -> console.err().println(each.line(true)), this::print));
         }
         return 0;
+    }
+
+    private void print(Measurement total) {
+        total.print(true, format.format(), console.out());
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.cli.top;
 
+import io.moldau.cli.common.ExitHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -8,25 +9,72 @@ import java.util.Optional;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
+import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.TerminalBuilder.SystemOutput;
 import org.jline.utils.AttributedString;
 import org.jline.utils.Display;
 import org.jline.utils.InfoCmp.Capability;
 
-/** The {@link Screen} of this process's terminal. Sends only what has changed. */
+/**
+ * The {@link Screen} of this process's terminal. Sends only what has changed. Signals restore the terminal on threads of
+ * their own, which is why writes take turns.
+ */
 public final class TerminalScreen implements Screen {
 
     private final Terminal terminal;
     private final Attributes before;
     private final Display display;
 
+    private final ExitHook hook;
+    private boolean isClosed;
+
     private TerminalScreen(Terminal terminal) {
         this.terminal = terminal;
-        this.before = terminal.enterRawMode();
+        this.before = terminal.getAttributes();
         this.display = new Display(terminal, true);
-        terminal.puts(Capability.enter_ca_mode);
-        terminal.puts(Capability.cursor_invisible);
+        this.hook = new ExitHook("terminal", this::release);
+        terminal.handle(Signal.TSTP, signal -> suspend());
+        enter();
+    }
+
+    private synchronized void enter() {
+        if (!isClosed) {
+            terminal.enterRawMode();
+            terminal.puts(Capability.enter_ca_mode);
+            terminal.puts(Capability.cursor_invisible);
+            display.clear();
+        }
+    }
+
+    private void leave() {
+        terminal.puts(Capability.cursor_visible);
+        terminal.puts(Capability.exit_ca_mode);
+        terminal.flush();
+        terminal.setAttributes(before);
+    }
+
+    private synchronized void release() {
+        if (!isClosed) {
+            isClosed = true;
+            leave();
+        }
+    }
+
+    /** Ctrl-Z gives the terminal back until {@code fg}. Java has no call that stops its own process. */
+    private synchronized void suspend() {
+        leave();
+        try {
+            new ProcessBuilder(
+                            "sh", "-c", "kill -STOP " + ProcessHandle.current().pid())
+                    .start()
+                    .waitFor();
+        } catch (IOException e) {
+            // Without a shell, the command goes on.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        enter();
     }
 
     /** Takes over the terminal; empty when input or output is redirected. */
@@ -48,7 +96,10 @@ public final class TerminalScreen implements Screen {
     }
 
     @Override
-    public void show(List<String> lines) {
+    public synchronized void show(List<String> lines) {
+        if (isClosed) {
+            return;
+        }
         Size size = terminal.getSize();
         display.resize(size.getRows(), size.getColumns());
         display.update(
@@ -70,10 +121,8 @@ public final class TerminalScreen implements Screen {
 
     @Override
     public void close() {
-        terminal.puts(Capability.cursor_visible);
-        terminal.puts(Capability.exit_ca_mode);
-        terminal.setAttributes(before);
-        terminal.flush();
+        release();
+        hook.close();
         try {
             terminal.close();
         } catch (IOException e) {
