@@ -19,6 +19,24 @@ class ListingTest {
     }
 
     @Test
+    void aSpreadsheetGetsTextAsTextAndNumbersAsNumbers() {
+        Listing listing = new Listing("=a", "b", "c")
+                .row("=1+1", " @x", "-2+3")
+                .row(-1, "-1", -0.5)
+                .row("a;+b", "\t=c", "\r\u001b[2J")
+                .row("a-b", "\uff1d1", "a\n=b");
+
+        assertThat(listing.spreadsheetCsv())
+                .containsExactly(
+                        "'=a,b,c",
+                        "'=1+1,' @x,'-2+3",
+                        "-1,-1,-0.5",
+                        "a;'+b,\t'=c,\\r\\x1b[2J",
+                        "a-b,'\uff1d1,\"a\n'=b\"");
+        assertThat(listing.csv()).contains("=1+1, @x,-2+3", "a;+b,\t=c,\"\r\u001b[2J\"");
+    }
+
+    @Test
     void jsonIsAnArrayOfObjects() {
         assertThat(printed(
                         Format.JSON,

@@ -119,7 +119,9 @@ final class Api implements Resource {
                         "The last hours of throughput, lag and disk use; of one topic, group or broker with ?topic=, ?group= or ?broker=")
                 .row("/api/v1/rates", "What producers write to each topic, as of the latest sample of the history")
                 .row("/api/v1/schema", "The relations that queries read")
-                .row("/api/v1/query", "The answer to the SQL query in ?sql=")
+                .row(
+                        "/api/v1/query",
+                        "The answer to the SQL query in ?sql=; &format=csv for spreadsheets, csv-raw for programs")
                 .row("/api/v1/lag", "The lag of all groups, in records and in seconds");
     }
 
@@ -162,8 +164,10 @@ final class Api implements Resource {
     /** Answers at {@link #QUERY_PATH}. */
     static Reply sql(Admin admin, Query query) {
         String sql = query.parameter("sql").orElseThrow(() -> HttpException.badRequest("?sql= must hold a query"));
+        Function<QueryReport, Reply> format =
+                QueryAnswers.in(query.parameter("format").orElse("json"));
         QueryReport report = QueryReport.of(admin, sql, MAX_ANSWER_BYTES);
-        return Reply.json(report.document()).without(report.answer().missing().keySet());
+        return format.apply(report).without(report.answer().missing().keySet());
     }
 
     private Reply broker(String id, String part, Query query) {

@@ -1,9 +1,11 @@
 package io.moldau.http;
 
+import io.moldau.report.Untrusted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * Writes samples in Prometheus' text format. All samples of a family have to follow each other, after one call of
@@ -21,6 +23,9 @@ final class MetricsWriter {
     }
 
     private static final int BUFFER_CHARS = 16 << 10;
+
+    /** A name that spells out an escape has its backslash escaped too: two names must not become one series. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\u[0-9a-f]{4}");
 
     private final OutputStream out;
     private final StringBuilder buffer = new StringBuilder(BUFFER_CHARS + (4 << 10));
@@ -65,12 +70,25 @@ final class MetricsWriter {
             switch (c) {
                 case '\n' -> buffer.append("\\n");
                 case '"' -> buffer.append("\\\"");
-                case '\\' -> buffer.append("\\\\");
-                default -> buffer.append(c);
+                case '\\' ->
+                    buffer.append(
+                            ESCAPE.matcher(value).region(i, value.length()).lookingAt() ? escape(c) : "\\\\");
+                default -> {
+                    if (Untrusted.isControl(c)) {
+                        buffer.append(escape(c));
+                    } else {
+                        buffer.append(c);
+                    }
+                }
             }
         }
         buffer.append('"');
         return this;
+    }
+
+    /** The format has no escape for a control character, so the label gets the six characters that Java has for it. */
+    private static String escape(char c) {
+        return String.format("\\\\u%04x", (int) c);
     }
 
     /** Ends a sample. */

@@ -5,6 +5,7 @@ import io.moldau.broker.inspect.rules.datalog.Declaration;
 import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.broker.inspect.rules.datalog.Tuple;
 import io.moldau.http.MetricsWriter.Family;
+import io.moldau.report.Untrusted;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,10 @@ final class RuleMetrics {
                     ((Number) Objects.requireNonNull(row.get(labels.length))).doubleValue(),
                     Math::max);
         }
-        out.family(metric, Family.GAUGE, gauge.declaration().meaning().replace("\\", "\\\\"));
+        out.family(
+                metric,
+                Family.GAUGE,
+                Untrusted.visible(gauge.declaration().meaning()).replace("\\", "\\\\"));
         samples.forEach((row, value) -> {
             out.sample(metric);
             for (int label : labels) {

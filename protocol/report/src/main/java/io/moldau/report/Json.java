@@ -31,7 +31,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Also escapes U+007F to U+009F, which JSON allows in strings but a terminal interprets. */
+    /** Also escapes what JSON allows in strings but a terminal interprets. */
     private static final class ControlEscapes extends CharacterEscapes {
 
         private static final long serialVersionUID = 1L;
@@ -45,7 +45,7 @@ public final class Json {
 
         @Override
         public @Nullable SerializableString getEscapeSequence(int character) {
-            return character < 0x80 || character > 0x9f
+            return character < 0x80 || !Untrusted.isControl(character)
                     ? null
                     : new SerializedString(String.format("\\u%04x", character));
         }

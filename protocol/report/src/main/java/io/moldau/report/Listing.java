@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,15 @@ public final class Listing {
 
     /** A longer value shifts the rest of its own line: one client id of 32 KiB must not pad every row to that width. */
     private static final int MAX_ALIGNED_CHARS = 300;
+
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][+-]?\\d+)?");
+
+    /**
+     * Where a cell may begin with the sign of a formula, also one of full width. A spreadsheet that expects semicolons
+     * or tabs begins cells inside a field.
+     */
+    private static final Pattern FORMULA_START =
+            Pattern.compile("(?<=^|[;\\t\\n])(?=[\\p{Zs}\"]*+[-=+@\\uff0d\\uff1d\\uff0b\\uff20])");
 
     private final List<String> columns;
     private final List<List<@Nullable Object>> rows = new ArrayList<>();
@@ -133,17 +144,32 @@ public final class Listing {
         return table;
     }
 
-    /** The header and the rows as records of CSV (RFC 4180). An unknown value is empty, and an empty text quoted. */
+    /**
+     * The header and the rows as records of CSV (RFC 4180) for programs, with the exact text of each value. An unknown
+     * value is empty, and an empty text quoted.
+     */
     public Stream<String> csv() {
-        return Stream.concat(Stream.of(columns), rows.stream())
-                .map(row -> row.stream().map(Listing::csvField).collect(Collectors.joining(",")));
+        return csv(UnaryOperator.identity());
     }
 
-    private static String csvField(@Nullable Object value) {
-        if (value == null) {
-            return "";
-        }
-        String text = plain(value);
+    /**
+     * Like {@link #csv()}, for spreadsheets and terminals. Text that could run as a formula gets an apostrophe before
+     * it, and control characters other than line ends and tabs are escaped. Numbers stay as they are.
+     */
+    public Stream<String> spreadsheetCsv() {
+        return csv(text -> NUMBER.matcher(text).matches()
+                ? text
+                : FORMULA_START.matcher(Untrusted.visibleText(text)).replaceAll("'"));
+    }
+
+    private Stream<String> csv(UnaryOperator<String> guard) {
+        return Stream.concat(Stream.of(columns), rows.stream())
+                .map(row -> row.stream()
+                        .map(value -> value == null ? "" : csvField(guard.apply(plain(value))))
+                        .collect(Collectors.joining(",")));
+    }
+
+    private static String csvField(String text) {
         boolean needsQuotes = text.isEmpty() || text.chars().anyMatch(c -> ",\"\r\n".indexOf(c) >= 0);
         return needsQuotes ? '"' + text.replace("\"", "\"\"") + '"' : text;
     }

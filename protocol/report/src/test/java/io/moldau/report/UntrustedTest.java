@@ -18,6 +18,15 @@ class UntrustedTest {
     }
 
     @Test
+    void marksThatReorderOrHideTextAreShown() {
+        String marks = Character.toString(0x202e) + Character.toString(0x2066) + Character.toString(0x200b);
+        String joined = "a" + Character.toString(0x200d) + "b";
+
+        assertThat(Untrusted.visibleText(marks + joined)).isEqualTo("\\u202e\\u2066\\u200b" + joined);
+        assertThat(Json.text(marks)).isEqualTo("\"\\u202e\\u2066\\u200b\"");
+    }
+
+    @Test
     void jsonHasNoControlCharactersEither() {
         String text = "\u001b[2J\u007f\u0080\u009b\u009fä \u00a0€";
 

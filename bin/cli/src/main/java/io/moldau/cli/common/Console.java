@@ -41,7 +41,7 @@ public record Console(
     /**
      * Text in a colour, if a person reads the output at a terminal and has not set {@code NO_COLOR}.
      *
-     * @param color the ANSI number, such as 31 for red
+     * @param color the ANSI number from 31 to 36, such as 31 for red
      */
     public String colored(String text, int color) {
         boolean plain =
@@ -51,12 +51,13 @@ public record Console(
 
     /** The process's own streams, in UTF-8 whatever the locale. */
     public static Console ofProcess() {
+        boolean isTerminal = Boolean.getBoolean("moldau.terminal");
         return new Console(
                 new FileInputStream(FileDescriptor.in),
-                new StandardOutput(new FileOutputStream(FileDescriptor.out)),
-                new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),
+                new StandardOutput(new FileOutputStream(FileDescriptor.out), isTerminal),
+                new EscapingStream(new FileOutputStream(FileDescriptor.err), true, true),
                 System.getenv(),
                 Boolean.getBoolean("moldau.interactive"), // the launcher sets both
-                Boolean.getBoolean("moldau.terminal"));
+                isTerminal);
     }
 }

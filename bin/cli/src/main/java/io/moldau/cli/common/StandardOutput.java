@@ -5,7 +5,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A process's output, buffered and in UTF-8. Remembers why a write failed, which a {@link PrintStream} does not expose.
  */
-public final class StandardOutput extends PrintStream {
+public final class StandardOutput extends EscapingStream {
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -21,11 +20,16 @@ public final class StandardOutput extends PrintStream {
 
     /** Buffers the text for {@code file}, in UTF-8; the caller flushes. */
     public StandardOutput(OutputStream file) {
-        this(new Target(file));
+        this(file, false);
     }
 
-    private StandardOutput(Target target) {
-        super(new BufferedOutputStream(target, BUFFER_BYTES), false, StandardCharsets.UTF_8);
+    /** Escapes the control characters in text if {@code file} is a terminal. */
+    StandardOutput(OutputStream file, boolean isTerminal) {
+        this(new Target(file), isTerminal);
+    }
+
+    private StandardOutput(Target target, boolean isTerminal) {
+        super(new BufferedOutputStream(target, BUFFER_BYTES), false, isTerminal);
         this.target = target;
     }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +38,13 @@ public final class QueryCommand extends AdminCommand {
         TABLE,
         TEXT,
         JSON,
-        CSV
+        CSV,
+        CSV_RAW;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     @Parameters(paramLabel = "<sql>", description = "One SELECT statement")
@@ -49,7 +56,10 @@ public final class QueryCommand extends AdminCommand {
             description = "Repeat the query, with pauses such as 2s or 1m")
     private @Nullable String watch;
 
-    @Option(names = "--format", paramLabel = "<table|json|csv>", description = "Output format (default: table)")
+    @Option(
+            names = "--format",
+            paramLabel = "<format>",
+            description = "table (the default), json, csv for spreadsheets, or csv-raw with the exact text")
     private Output format = Output.TABLE;
 
     private final InstantSource clock;
@@ -104,8 +114,8 @@ public final class QueryCommand extends AdminCommand {
         switch (format) {
             case TABLE, TEXT -> printTable(listing, console);
             case JSON -> listing.print(Format.JSON, console.out());
-            case CSV ->
-                listing.csv()
+            case CSV, CSV_RAW ->
+                (format == Output.CSV ? listing.spreadsheetCsv() : listing.csv())
                         .skip(isFirst ? 0 : 1)
                         .forEach(line -> console.print((line + "\n").getBytes(StandardCharsets.UTF_8)));
         }
@@ -115,9 +125,10 @@ public final class QueryCommand extends AdminCommand {
 
     private void printTable(Listing listing, Console console) {
         if (watch != null) {
-            console.out()
-                    .println((console.isTerminal() ? CLEAR_SCREEN : "")
-                            + clock.instant().truncatedTo(ChronoUnit.SECONDS));
+            if (console.isTerminal()) {
+                console.out().writeBytes(CLEAR_SCREEN.getBytes(StandardCharsets.US_ASCII));
+            }
+            console.out().println(clock.instant().truncatedTo(ChronoUnit.SECONDS));
         }
         List<String> lines = listing.lines();
         lines.forEach(console.out()::println);

@@ -49,6 +49,16 @@ class QueryCommandsTest {
     }
 
     @Test
+    void csvIsForSpreadsheetsUnlessItIsRaw() {
+        Answer formula = new Answer(List.of("name"), List.of(Row.of("=1+1\u001b")), false, List.of());
+
+        query(PartialResult.complete(formula), "select", "--format", "csv");
+        query(PartialResult.complete(formula), "select", "--format", "csv-raw");
+
+        assertThat(console.out()).isEqualTo("name\n'=1+1\\x1b\nname\n=1+1\u001b\n");
+    }
+
+    @Test
     void aMissingBrokerMakesTheAnswerPartial() {
         assertThat(query(
                         new PartialResult<>(ANSWER, new TreeMap<>(Map.of(3, "3 is down"))),

@@ -1,6 +1,9 @@
 package io.moldau.server.logging;
 
+import io.moldau.report.Untrusted;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -81,10 +84,12 @@ public final class StderrLogs implements SLF4JServiceProvider {
                 String pattern,
                 Object @Nullable [] arguments,
                 @Nullable Throwable cause) {
-            err.println(level + " " + MessageFormatter.basicArrayFormat(pattern, arguments) + " (" + name + ")");
+            StringWriter entry = new StringWriter();
+            entry.write(level + " " + MessageFormatter.basicArrayFormat(pattern, arguments) + " (" + name + ")\n");
             if (cause != null) {
-                cause.printStackTrace(err);
+                cause.printStackTrace(new PrintWriter(entry));
             }
+            err.print(Untrusted.visibleText(entry.toString()));
         }
 
         @Override
