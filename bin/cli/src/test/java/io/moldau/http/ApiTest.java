@@ -147,7 +147,7 @@ class ApiTest {
         assertThatThrownBy(() -> get("/topics/orders/messages?partition=2")).hasMessageContaining("0 to 1");
         assertThatThrownBy(() -> get("/topics/orders/messages?partition=x")).hasMessageContaining("partition=x");
         assertThatThrownBy(() -> get("/topics/orders/messages?limit=0")).hasMessageContaining("limit=0");
-        assertThatThrownBy(() -> get("/topics/orders/messages?from=now")).hasMessageContaining("'now'");
+        assertThatThrownBy(() -> get("/topics/orders/messages?from=noon")).hasMessageContaining("'noon'");
         assertThat(Messages.refuse(Query.parse("/")).status()).isEqualTo(HttpResponseStatus.FORBIDDEN);
     }
 }

@@ -78,11 +78,28 @@ public record ConfigKey(
      * @throws IllegalArgumentException if it is invalid; the message completes "key=value: "
      */
     Object parse(String text) {
-        Object value = type.parse(text);
+        Object value;
+        try {
+            value = type.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + advice(text), e);
+        }
         if (!allowed.accepts(value)) {
             throw new IllegalArgumentException(allowed.describe());
         }
         return value;
+    }
+
+    /** What to write in the place of a value that is not of this key's type. Kafka reads the same files and nodes. */
+    private String advice(String text) {
+        if (text.contains("#")) {
+            return "; a comment needs a line of its own";
+        }
+        return Units.number(this, text)
+                .map(number -> type == ConfigType.INT && number > Integer.MAX_VALUE
+                        ? "; the most is " + Integer.MAX_VALUE
+                        : "; write " + number + ", as Kafka reads only plain numbers")
+                .orElse("");
     }
 
     /** Whether {@code text}, which is valid, equals the default. */

@@ -29,6 +29,10 @@ public enum ConfigType {
         return code;
     }
 
+    boolean isNumber() {
+        return this == INT || this == SHORT || this == LONG || this == DOUBLE;
+    }
+
     /**
      * Parses a value: Boolean, Integer, Short, Long, Double, a List of String, or String for the other types. Ignores
      * ASCII blanks around the text and around list elements, and no others, because Kafka brokers refuse those in the

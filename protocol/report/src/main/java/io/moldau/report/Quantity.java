@@ -1,11 +1,9 @@
 package io.moldau.report;
 
+import io.moldau.config.Units;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Sizes and durations as people read them. */
 public final class Quantity {
@@ -44,14 +42,9 @@ public final class Quantity {
         return ms < DAY ? two(ms / HOUR, " h", ms % HOUR / MINUTE, " min") : two(ms / DAY, " d", ms % DAY / HOUR, " h");
     }
 
-    /** Parses a duration such as {@code 500ms}, {@code 2s}, {@code 5m}, {@code 2h} or {@code 7d}; empty for others. */
+    /** Parses a duration as {@link Units#duration} does; empty for other text. */
     public static Optional<Duration> parseDuration(String text) {
-        Map<String, Long> units = Map.of("ms", 1L, "s", SECOND, "m", MINUTE, "h", HOUR, "d", DAY);
-        Matcher parts = Pattern.compile("([0-9]{1,9})([a-z]+)").matcher(text);
-        return parts.matches()
-                ? Optional.ofNullable(units.get(parts.group(2)))
-                        .map(unitMs -> Duration.ofMillis(Long.parseLong(parts.group(1)) * unitMs))
-                : Optional.empty();
+        return Units.duration(text);
     }
 
     private static String two(long large, String largeUnit, long small, String smallUnit) {

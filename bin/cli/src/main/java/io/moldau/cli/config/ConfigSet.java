@@ -8,6 +8,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.UnitConverters;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.KeyTable;
 import io.moldau.config.TopicConfig;
@@ -34,7 +35,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class ConfigSet extends AdminCommand {
 
-    @Parameters(paramLabel = "<key=value>", arity = "0..*", description = "Settings to change")
+    @Parameters(
+            paramLabel = "<key=value>",
+            arity = "0..*",
+            description = "Settings to change; a duration or a size may have a unit, such as 7d or 1GB")
     private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(
@@ -64,6 +68,7 @@ public final class ConfigSet extends AdminCommand {
         if (set.isEmpty() && unset.isEmpty()) {
             throw new Failure("nothing to change: name a <key=value> or --unset <key>");
         }
+        set = UnitConverters.plain(table, set, console);
         if (subject.type() == ConfigResource.Type.TOPIC) {
             TopicFinder.find(admin, subject.name());
         }

@@ -46,9 +46,8 @@ public final class GroupReset extends AdminCommand {
     @Option(
             names = "--to",
             paramLabel = "<target>",
-            description = "beginning, end, current, an offset, a time such as 2026-11-01T10:00, or how long ago, such "
-                    + "as 15m, 7d"
-                    + " or PT1H30M")
+            description = "beginning, end, current, end-5, an offset, a time such as 2026-11-01T10:00, or how long"
+                    + " ago, such as 1h30m")
     private @Nullable String to;
 
     @Option(names = "--shift-by", paramLabel = "<n>", description = "Move by this many offsets; backwards if negative")

@@ -1,6 +1,7 @@
 package io.moldau.cli.perf;
 
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.UnitConverters;
 import java.nio.ByteBuffer;
 import picocli.CommandLine.Option;
 
@@ -18,8 +19,9 @@ final class LoadOptions {
     @Option(
             names = {"-s", "--size"},
             paramLabel = "<bytes>",
-            description = "Size of each value (default: 1000)")
-    private int size = 1_000;
+            converter = UnitConverters.Bytes.class,
+            description = "Size of each value, such as 100 or 4K (default: 1000)")
+    private long size = 1_000;
 
     @Option(
             names = {"-r", "--rate"},
@@ -36,7 +38,7 @@ final class LoadOptions {
     }
 
     int size() {
-        return size;
+        return (int) Math.min(size, Load.MAX_BYTES);
     }
 
     /** Records per second; {@code otherwise} unless the user chose a rate. */
@@ -46,6 +48,6 @@ final class LoadOptions {
 
     /** A value of this size that begins with two numbers. */
     byte[] marked(long run, long time) {
-        return ByteBuffer.allocate(size).putLong(run).putLong(time).array();
+        return ByteBuffer.allocate(size()).putLong(run).putLong(time).array();
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.cli.common.ClusterOptions;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.config.KeyTable;
+import io.moldau.config.Units;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.TopicFinder;
 import java.util.LinkedHashMap;
@@ -46,14 +47,14 @@ final class TargetOptions {
     Map<String, String> properties(Console console) {
         Map<String, String> all = connection(console);
         all.putAll(properties);
-        return all;
+        return Units.plain(KeyTable.consumer(), Units.plain(KeyTable.producer(), all));
     }
 
     /** The properties that any client needs. */
     Map<String, String> connection(Console console) {
         Map<String, String> all = cluster.properties(console);
         all.putIfAbsent("client.id", "moldau-perf");
-        properties.forEach((name, value) -> {
+        Units.plain(KeyTable.admin(), properties).forEach((name, value) -> {
             if (KeyTable.admin().find(name) != null) {
                 all.put(name, value);
             }

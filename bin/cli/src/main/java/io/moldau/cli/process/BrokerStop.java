@@ -2,8 +2,11 @@ package io.moldau.cli.process;
 
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.UnitConverters;
+import io.moldau.report.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +34,12 @@ public final class BrokerStop implements Callable<Integer> {
             description = "Only the broker with this id")
     private @Nullable String id;
 
-    @Option(names = "--timeout", paramLabel = "<s>", description = "How long to wait for each (default: 60)")
-    private int timeoutSeconds = 60;
+    @Option(
+            names = "--timeout",
+            paramLabel = "<duration>",
+            converter = UnitConverters.Seconds.class,
+            description = "How long to wait for each; a number counts seconds (default: 60s)")
+    private Duration timeout = Duration.ofMinutes(1);
 
     @Option(names = "--anywhere", description = "Also brokers of this machine that were started with another LOG_DIR")
     private boolean anywhere;
@@ -95,12 +102,12 @@ public final class BrokerStop implements Callable<Integer> {
     private void stop(PidFile file, ProcessHandle process) {
         process.destroy();
         try {
-            process.onExit().get(timeoutSeconds, TimeUnit.SECONDS);
+            process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             console.out().println("Stopped broker " + file.brokerId() + ".");
         } catch (TimeoutException e) {
             throw new Failure(
                     "broker " + file.brokerId() + ", process " + process.pid() + ", is still running after "
-                            + timeoutSeconds + " s; it has received the signal and is stopping",
+                            + Quantity.duration(timeout.toMillis()) + "; it has received the signal and is stopping",
                     e);
         } catch (InterruptedException | ExecutionException e) {
             throw new Failure("gave up waiting for broker " + file.brokerId(), e);

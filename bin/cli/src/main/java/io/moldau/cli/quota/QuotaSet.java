@@ -4,8 +4,11 @@ import io.moldau.admin.Admin;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
+import io.moldau.cli.common.UnitConverters;
 import io.moldau.config.QuotaEntity;
+import io.moldau.config.QuotaType;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Sets quotas, which hold on each broker. Of users and client ids: producer_byte_rate and",
-            "consumer_byte_rate (bytes per second), request_percentage (of one thread) and",
+            "consumer_byte_rate (per second, such as 10M), request_percentage (of one thread) and",
             "controller_mutation_rate (partitions per second). Of IP addresses: connection_creation_rate."
         })
 public final class QuotaSet extends AdminCommand {
@@ -35,6 +38,9 @@ public final class QuotaSet extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         QuotaEntity entity = owner.get();
+        for (QuotaType type : List.of(QuotaType.PRODUCE, QuotaType.FETCH)) {
+            limits.computeIfPresent(type.key(), (key, typed) -> UnitConverters.plainRate(key, typed, console));
+        }
         QuotaChange.apply(admin, entity, limits, Set.of());
         console.out().println("Set " + String.join(", ", limits.keySet()) + " of " + EntityOptions.title(entity) + ".");
     }

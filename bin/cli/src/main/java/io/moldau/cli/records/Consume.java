@@ -7,12 +7,15 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.config.KeyTable;
+import io.moldau.config.Units;
 import io.moldau.report.TopicFinder;
 import io.moldau.report.records.RecordReader;
 import io.moldau.report.records.StartPosition;
 import io.moldau.report.records.StartPosition.Beginning;
 import io.moldau.report.records.StartPosition.End;
 import io.moldau.report.records.StartPosition.Tail;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,8 +60,8 @@ public final class Consume extends ClusterCommand {
             names = {"-f", "--from"},
             paramLabel = "<position>",
             converter = PositionConverter.class,
-            description = "beginning, end, an offset, or a time such as 2026-11-01T10:00 (default: end); with --group"
-                    + " beginning or end, for partitions without a committed offset")
+            description = "beginning, end, end-5, an offset, a time such as 2026-11-01T10:00, or how long ago, such as"
+                    + " 1h30m (default: end); with --group beginning or end, for partitions without a committed offset")
     private @Nullable StartPosition from;
 
     @Option(
@@ -106,8 +109,11 @@ public final class Consume extends ClusterCommand {
     static final class PositionConverter implements ITypeConverter<StartPosition> {
         @Override
         public StartPosition convert(String text) {
+            if (text.equalsIgnoreCase("current")) {
+                throw new TypeConversionException("only a group has a current offset; --group reads from there");
+            }
             try {
-                return StartPosition.parse(text, ZoneId.systemDefault());
+                return StartPosition.parse(text, Instant.now(), ZoneId.systemDefault());
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }
@@ -139,7 +145,7 @@ public final class Consume extends ClusterCommand {
         try (RecordReader reader = readers.apply(consumerProperties())) {
             // The ends are looked up before the start offsets, so that --exit includes records that arrive in between.
             Map<Integer, Long> ends = exit ? reader.ends(topic, partitions) : Map.of();
-            reader.start(topic, start().offsets(reader, topic, partitions));
+            reader.start(topic, startOffsets(reader, topic, partitions));
             new PartitionConsumeLoop(console, reader, topic, printer()::print, ends, max, PartitionConsumeLoop.FOREVER)
                     .run();
         }
@@ -187,11 +193,13 @@ public final class Consume extends ClusterCommand {
         return new RecordPrinter(format.format(), verbose, console);
     }
 
-    private StartPosition start() {
-        if (tail != null) {
-            return new Tail(tail);
+    private Map<Integer, Long> startOffsets(RecordReader reader, String topic, List<Integer> partitions) {
+        StartPosition start = tail != null ? new Tail(tail) : from == null ? new End() : from;
+        try {
+            return start.offsets(reader, topic, partitions);
+        } catch (IllegalArgumentException e) {
+            throw new Failure("--from " + e.getMessage(), e);
         }
-        return from == null ? new End() : from;
     }
 
     /** Uses the admin client, which fails at once when no broker answers; a consumer would keep trying. */
@@ -213,7 +221,7 @@ public final class Consume extends ClusterCommand {
     private Map<String, String> consumerProperties() {
         Map<String, String> all = clientProperties();
         all.putIfAbsent("client.id", "moldau-consume");
-        all.putAll(properties);
+        all.putAll(Units.plain(KeyTable.consumer(), properties));
         return all;
     }
 }

@@ -7,6 +7,8 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.ExitHook;
 import io.moldau.cli.common.Failure;
+import io.moldau.config.KeyTable;
+import io.moldau.config.Units;
 import io.moldau.report.records.Header;
 import io.moldau.report.records.RecordWriter;
 import io.moldau.report.records.RecordWriter.Outgoing;
@@ -154,7 +156,7 @@ public final class Produce extends ClusterCommand {
         if (compression != null) {
             all.put("compression.type", compression);
         }
-        all.putAll(properties);
+        all.putAll(Units.plain(KeyTable.producer(), properties));
         return all;
     }
 

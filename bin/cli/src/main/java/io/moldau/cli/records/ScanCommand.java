@@ -137,8 +137,12 @@ abstract class ScanCommand extends ClusterCommand {
                             Instants.parse(text, Instant.now(), ZoneId.systemDefault())
                                     .toEpochMilli());
         } catch (DateTimeException | ArithmeticException e) {
+            String advice = Instants.explicitForm(String.valueOf(text))
+                    .map(time -> "; for that time write " + time)
+                    .orElse("");
             throw new Failure(
-                    "'" + text + "' is neither how long ago, such as 2h, nor a time such as 2026-11-01T10:00", e);
+                    "'" + text + "' is neither how long ago, such as 2h, nor a time such as 2026-11-01T10:00" + advice,
+                    e);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.UnitConverters;
 import io.moldau.protocol.message.DescribeRulesResponse;
 import io.moldau.protocol.message.DescribeRulesResponse.DerivedRelation;
 import io.moldau.report.Format;
@@ -33,9 +34,11 @@ public final class InvariantsCheck extends AdminCommand {
 
     @Option(
             names = "--wait",
-            paramLabel = "<seconds>",
-            description = "How long to wait for a complete check, as after a restart (default: ${DEFAULT-VALUE})")
-    private int waitSeconds = 10;
+            paramLabel = "<duration>",
+            converter = UnitConverters.Seconds.class,
+            description = "How long to wait for a complete check, as after a restart; a number counts seconds"
+                    + " (default: 10s)")
+    private Duration patience = Duration.ofSeconds(10);
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -95,7 +98,7 @@ public final class InvariantsCheck extends AdminCommand {
     private Verdict await(Admin admin) {
         for (int waited = 0; ; waited++) {
             Verdict verdict = Verdict.of(Futures.await(admin.rules().describe()));
-            if (!verdict.isOpen() || waited >= waitSeconds) {
+            if (!verdict.isOpen() || waited >= patience.toSeconds()) {
                 return verdict;
             }
             pause.sleep(RETRY);

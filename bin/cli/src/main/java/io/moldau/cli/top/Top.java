@@ -6,6 +6,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.UnitConverters;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.Pause;
@@ -32,9 +33,11 @@ public final class Top extends AdminCommand {
 
     @Option(
             names = {"-i", "--interval"},
-            paramLabel = "<seconds>",
-            description = "Time between two pages, over which rates are measured (default: 2)")
-    private int intervalSeconds = 2;
+            paramLabel = "<duration>",
+            converter = UnitConverters.Seconds.class,
+            description =
+                    "Time between two pages, over which rates are measured; a number counts seconds (default: 2s)")
+    private Duration interval = Duration.ofSeconds(2);
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -62,8 +65,8 @@ public final class Top extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        if (intervalSeconds < 1) {
-            throw new Failure("--interval " + intervalSeconds + ": must be at least 1");
+        if (interval.toSeconds() < 1) {
+            throw new Failure("--interval must be at least 1s");
         }
         Sample first = Sample.take(admin, clock);
         Optional<Screen> terminal = format.format() == Format.JSON ? Optional.empty() : screens.get();
@@ -73,7 +76,7 @@ public final class Top extends AdminCommand {
             }
             return;
         }
-        pause.sleep(Duration.ofSeconds(intervalSeconds));
+        pause.sleep(interval);
         Page page = new Page(first, Sample.take(admin, clock));
         if (format.format() == Format.JSON) {
             Json.print(page.document(false), console.out());
@@ -90,7 +93,7 @@ public final class Top extends AdminCommand {
             List<String> lines = new ArrayList<>(page.lines(byName, screen.height() - 1));
             lines.add(0, KEYS);
             screen.show(lines);
-            switch (screen.key(Duration.ofSeconds(intervalSeconds))) {
+            switch (screen.key(interval)) {
                 case 'q', CTRL_C, -1 -> {
                     return;
                 }

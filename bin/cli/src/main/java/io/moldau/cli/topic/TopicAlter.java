@@ -7,6 +7,8 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.UnitConverters;
+import io.moldau.config.KeyTable;
 import io.moldau.report.TopicFinder;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -50,6 +52,7 @@ public final class TopicAlter extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
+        set = UnitConverters.plain(KeyTable.topic(), set, console);
         if (partitions == 0 && set.isEmpty() && unset.isEmpty()) {
             throw new Failure("nothing to change: use --partitions, --config or --delete-config");
         }

@@ -7,6 +7,8 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.UnitConverters;
+import io.moldau.config.KeyTable;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -61,6 +63,7 @@ public final class TopicCreate extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
+        config = UnitConverters.plain(KeyTable.topic(), config, console);
         boolean created = create(admin);
         warnOfIneffectiveSettings(config, console);
         if (format.format() == Format.JSON) {

@@ -6,6 +6,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.cli.common.UnitConverters;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Format;
 import io.moldau.report.Listing;
@@ -34,10 +35,11 @@ public final class TxnFindHanging extends AdminCommand {
 
     @Option(
             names = "--older-than",
-            paramLabel = "<minutes>",
+            paramLabel = "<duration>",
+            converter = UnitConverters.Minutes.class,
             description = "Only transactions whose last record is older; younger ones may be on their way to their"
-                    + " coordinator (default: ${DEFAULT-VALUE})")
-    private int minutes = 15;
+                    + " coordinator. A number counts minutes (default: 15m)")
+    private Duration age = Duration.ofMinutes(15);
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -52,7 +54,7 @@ public final class TxnFindHanging extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        long latestMs = clock.millis() - Duration.ofMinutes(minutes).toMillis();
+        long latestMs = clock.millis() - age.toMillis();
         Listing listing = new Listing("topic", "partition", "producer_id", "producer_epoch", "start_offset", "idle_ms");
         List<TopicPartition> searched = partitions(admin);
         List<OpenTransaction> hanging =

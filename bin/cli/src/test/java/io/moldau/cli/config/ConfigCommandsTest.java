@@ -28,6 +28,17 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void storesAndShowsTheNumberOfAValueWithAUnit() {
+        assertThat(run(ConfigSet::new, "retention.ms=7d", "segment.bytes=1 GB", "segment.ms=5", "-t", "orders"))
+                .isZero();
+
+        assertThat(admin.configs.of(ConfigResource.topic("orders")))
+                .isEqualTo(Map.of("retention.ms", "604800000", "segment.bytes", "1073741824", "segment.ms", "5"));
+        assertThat(console.err().lines())
+                .containsExactly("retention.ms: 7d is 604800000", "segment.bytes: 1 GB is 1073741824");
+    }
+
+    @Test
     void listsDefaultsWhenTheyAreNamedOrAllAreWanted() {
         run(ConfigGet::new, "-t", "orders", "segment.ms", "--format", "json");
         run(ConfigGet::new, "-t", "orders", "--all", "--format", "json");

@@ -55,6 +55,34 @@ class GroupCommandsTest {
     }
 
     @Test
+    void aNumberThatLooksLikeATimeIsAnOffsetOnlyInALogThatHasIt() {
+        admin.groups.offsets("idle").put(FIRST, 12L);
+
+        assertThat(run(this::reset, "idle", "--to", "20261225", "--execute")).isOne();
+        assertThat(run(this::reset, "idle", "--to", "1798192800000", "--execute"))
+                .isOne();
+        assertThat(console.err()).contains("write 2026-12-25 or offset:20261225", "write epoch-ms:1798192800000 or");
+        assertThat(admin.groups.offsets("idle")).containsEntry(FIRST, 12L);
+
+        run(this::reset, "idle", "--to", "offset:20261225", "--execute");
+        assertThat(admin.groups.offsets("idle")).containsEntry(FIRST, 14L);
+
+        admin.logs.log("orders", 0, 20_261_224, 1, 2, 3);
+        run(this::reset, "idle", "--to", "20261225", "--execute");
+        assertThat(admin.groups.offsets("idle")).containsEntry(FIRST, 20_261_225L);
+    }
+
+    @Test
+    void aResetTakesTheWordsOfConsume() {
+        admin.groups.offsets("idle").put(FIRST, 12L);
+
+        run(this::reset, "idle", "--to", "end-1", "--execute");
+        assertThat(admin.groups.offsets("idle")).containsEntry(FIRST, 13L);
+        run(this::reset, "idle", "--to", "Earliest", "--execute");
+        assertThat(admin.groups.offsets("idle")).containsEntry(FIRST, 10L);
+    }
+
+    @Test
     void listsWhatTheOtherBrokersHaveWhenOneDoesNotAnswer() {
         admin.groups.missing.put(2, "broker 2 does not answer: no response in time");
 
@@ -261,8 +289,8 @@ class GroupCommandsTest {
                 .containsExactly(
                         "moldau: use either --to or --shift-by",
                         "moldau: use either --to or --shift-by",
-                        "moldau: 'noon' is not beginning, end, current, an offset, a time such as 2026-11-01T10:00,"
-                                + " or how long ago, such as 15m or PT1H30M",
+                        "moldau: 'noon' is not beginning, end, current, end-5, an offset, a time such as"
+                                + " 2026-11-01T10:00, or how long ago, such as 15m or 1h30m",
                         "moldau: group idle has no committed offsets: choose the partitions with --topic",
                         "moldau: the group has no committed offset in orders-0: use --to",
                         "moldau: orders has no partition 7, only 0 to 2",

@@ -36,6 +36,18 @@ class ConsumeTest {
     }
 
     @Test
+    void takesTheWordsOfAResetAndGuessesNoNumber() {
+        assertThat(run("t", "--from", "Earliest", "--partition", "1", "--exit")).isZero();
+        assertThat(run("t", "--from", "epoch-ms:1004", "--partition", "0", "--exit"))
+                .isZero();
+        assertThat(run("t", "--from", "1h30m", "--exit")).isZero();
+        assertThat(run("t", "--from", "20261225", "--exit")).isOne();
+
+        assertThat(console.out().lines()).containsExactly("b0", "a4");
+        assertThat(console.err()).contains("write 2026-12-25 or offset:20261225");
+    }
+
+    @Test
     void theAdminClientConnectsWithTheSameProperties() {
         run("t", "--exit", "-X", "security.protocol=SSL");
 
@@ -132,7 +144,7 @@ class ConsumeTest {
     @Test
     void anInvalidPositionIsMisuse() {
         assertThat(run("t", "--from", "yesterday")).isEqualTo(2);
-        assertThat(console.err()).contains("'yesterday' is not beginning, end, end-5, an offset, or a time");
+        assertThat(console.err()).contains("'yesterday' is not beginning, end, end-5, an offset, a time");
     }
 
     @Test

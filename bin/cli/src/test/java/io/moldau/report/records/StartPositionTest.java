@@ -27,6 +27,11 @@ class StartPositionTest {
     }
 
     @Test
+    void aTimeBefore1970IsNotTakenForTheEnd() {
+        assertThat(parse("1969-12-31T23:59:59.999Z")).isEqualTo(new AtTime(0));
+    }
+
+    @Test
     void refusesAnythingElse() {
         for (String bad : new String[] {"", "-1", "end-", "now", "2026-13-01", "2026-11-01T", "9999999999999999999"}) {
             assertThatThrownBy(() -> parse(bad)).as(bad).isInstanceOf(IllegalArgumentException.class);

@@ -3,9 +3,8 @@ package io.moldau.report.action;
 import io.moldau.admin.Futures;
 import io.moldau.admin.LogAdmin;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.report.Instants;
 import io.moldau.report.RefusalException;
-import java.time.DateTimeException;
+import io.moldau.report.records.StartPosition;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -52,6 +51,25 @@ public sealed interface ResetTarget {
         }
     }
 
+    /** A number that also looks like a time. It is an offset only if one of the logs has it. */
+    record OffsetOrTime(StartPosition.OffsetOrTime typed) implements ResetTarget {
+        @Override
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
+            if (logs.stream().noneMatch(log -> log.clamp(typed.offset()) == typed.offset())) {
+                throw new RefusalException(typed.doubt());
+            }
+            return each(logs, log -> typed.offset());
+        }
+    }
+
+    /** This many offsets before the log end offset, or the oldest record of a shorter log. */
+    record Tail(long count) implements ResetTarget {
+        @Override
+        public Map<TopicPartition, Long> offsets(List<ResetRange> logs, LogAdmin admin) {
+            return each(logs, log -> log.clamp(log.end() - count));
+        }
+    }
+
     /** An offset for each partition; the log end offset of any other. */
     record Chosen(Map<TopicPartition, Long> chosen) implements ResetTarget {
         @Override
@@ -90,31 +108,33 @@ public sealed interface ResetTarget {
     }
 
     /**
-     * Parses what a user typed: {@code beginning}, {@code end} (or as Kafka's tools say, {@code earliest}, {@code
-     * latest}), {@code current}, an offset, a time such as {@code 2026-11-01T10:00}, or how long ago, such as {@code
-     * 90s}, {@code 15m}, {@code 2h}, {@code 7d} or {@code PT1H30M}.
+     * Parses what a user typed: {@code current}, or a {@link StartPosition}.
      *
      * @param now the time to which "ago" is relative
      * @param zone of a time without a zone
      * @throws RefusalException when it is none of these
      */
     static ResetTarget parse(String text, Instant now, ZoneId zone) {
-        return switch (text) {
-            case "beginning", "earliest" -> new Earliest();
-            case "end", "latest" -> new Latest();
-            case "current" -> new Current();
-            default -> text.matches("\\d{1,18}") ? new AtOffset(Long.parseLong(text)) : parseTime(text, now, zone);
-        };
+        if (text.strip().equalsIgnoreCase("current")) {
+            return new Current();
+        }
+        try {
+            return at(StartPosition.parse(text, now, zone));
+        } catch (IllegalArgumentException e) {
+            throw new RefusalException(String.valueOf(e.getMessage()).replace("end, end-5", "end, current, end-5"), e);
+        }
     }
 
-    private static ResetTarget parseTime(String text, Instant now, ZoneId zone) {
-        try {
-            return new AtTime(Instants.parse(text, now, zone));
-        } catch (DateTimeException | ArithmeticException e) {
-            throw new RefusalException(
-                    "'" + text + "' is not beginning, end, current, an offset, a time such as 2026-11-01T10:00,"
-                            + " or how long ago, such as 15m or PT1H30M",
-                    e);
+    private static ResetTarget at(StartPosition position) {
+        if (position instanceof StartPosition.AtOffset at) {
+            return new AtOffset(at.offset());
+        } else if (position instanceof StartPosition.OffsetOrTime number) {
+            return new OffsetOrTime(number);
+        } else if (position instanceof StartPosition.AtTime at) {
+            return new AtTime(Instant.ofEpochMilli(at.timestampMs()));
+        } else if (position instanceof StartPosition.Tail tail) {
+            return new Tail(tail.count());
         }
+        return position instanceof StartPosition.Beginning ? new Earliest() : new Latest();
     }
 }

@@ -37,8 +37,7 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
     /**
      * Reads a page.
      *
-     * @param from {@link #LATEST}, {@code beginning}, {@code end}, {@code end-5} for the last five of each partition,
-     *     an offset, a time, or the {@link #next} of another page
+     * @param from {@link #LATEST}, a {@link StartPosition} with times in UTC, or the {@link #next} of another page
      * @param filter only records with this text in the key, the value or a header; empty for all. With {@link #LATEST}
      *     the search covers one page's worth of records in each partition
      * @throws IllegalArgumentException when {@code from} is none of these
@@ -52,12 +51,13 @@ public record RecordPage(List<Map<String, @Nullable Object>> records, String nex
             Limits limits,
             InstantSource clock) {
         long deadlineMs = clock.millis() + limits.time().toMillis();
-        boolean latest = from.equals(LATEST);
+        boolean latest = from.equalsIgnoreCase(LATEST);
         Map<Integer, Long> ends = reader.ends(topic, partitions);
         Map<Integer, Long> next = new TreeMap<>(
                 NEXT.matcher(from).matches()
                         ? offsets(from, reader.beginnings(topic, partitions), ends)
-                        : StartPosition.parse(latest ? "end-" + limits.records() : from, ZoneOffset.UTC)
+                        : StartPosition.parse(
+                                        latest ? "end-" + limits.records() : from, clock.instant(), ZoneOffset.UTC)
                                 .offsets(reader, topic, partitions));
         reader.start(topic, next);
         FoundRecords found = new FoundRecords(limits.records(), latest);

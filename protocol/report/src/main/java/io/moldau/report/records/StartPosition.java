@@ -2,10 +2,13 @@ package io.moldau.report.records;
 
 import io.moldau.report.Instants;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The position in each partition from which to read: an end, an offset, a time, or a number of records before the end.
@@ -44,6 +47,28 @@ public sealed interface StartPosition {
         }
     }
 
+    /**
+     * A number that also looks like a time, such as 20261225. It is an offset only if the log of a partition has it.
+     *
+     * @param asTime how to write that time
+     */
+    record OffsetOrTime(long offset, String asTime) implements StartPosition {
+        @Override
+        public Map<Integer, Long> offsets(RecordReader reader, String topic, List<Integer> partitions) {
+            Map<Integer, Long> nearest = new AtOffset(offset).offsets(reader, topic, partitions);
+            if (!nearest.containsValue(offset)) {
+                throw new IllegalArgumentException(doubt());
+            }
+            return nearest;
+        }
+
+        /** Why the number is refused where no log has this offset, and what to write. */
+        public String doubt() {
+            return offset + " looks like a time, and no partition has this offset: write " + asTime + " or offset:"
+                    + offset;
+        }
+    }
+
     /** The first record with this timestamp or a later one. */
     record AtTime(long timestampMs) implements StartPosition {
         @Override
@@ -66,30 +91,48 @@ public sealed interface StartPosition {
     }
 
     /**
-     * Parses what a user typed: {@code beginning}, {@code end}, {@code end-5} for a {@link Tail}, an offset, or a time
-     * such as {@code 2026-11-01}, {@code 2026-11-01T10:00} or {@code 2026-11-01T10:00:00Z}.
+     * Parses what a user typed, in any case: {@code beginning} or {@code earliest}, {@code end} or {@code latest},
+     * {@code end-5} for a {@link Tail}, an offset as {@code 42} or {@code offset:42}, or a time that {@link Instants}
+     * reads.
      *
+     * @param now the time to which "ago" is relative
      * @param zone of a time without a zone
      * @throws IllegalArgumentException when it is none of these
      */
+    static StartPosition parse(String text, Instant now, ZoneId zone) {
+        return parseWith(text, () -> Instants.parse(text, now, zone));
+    }
+
+    /** Like {@link #parse(String, Instant, ZoneId)}, without times that are relative to now. */
     static StartPosition parse(String text, ZoneId zone) {
-        if (text.equals("beginning")) {
+        return parseWith(text, () -> Instants.parse(text, zone));
+    }
+
+    private static StartPosition parseWith(String text, Supplier<Instant> time) {
+        String word = text.strip().toLowerCase(Locale.ROOT);
+        if (word.equals("beginning") || word.equals("earliest")) {
             return new Beginning();
         }
-        if (text.equals("end")) {
+        if (word.equals("end") || word.equals("latest")) {
             return new End();
         }
-        if (text.matches("end-\\d{1,18}")) {
-            return new Tail(Long.parseLong(text.substring("end-".length())));
+        if (word.matches("(end|latest)-\\d{1,18}")) {
+            return new Tail(Long.parseLong(word.substring(word.indexOf('-') + 1)));
         }
-        if (text.matches("\\d{1,18}")) {
-            return new AtOffset(Long.parseLong(text));
+        if (word.matches("(offset:)?\\d{1,18}")) {
+            long offset = Long.parseLong(word.substring(word.indexOf(':') + 1));
+            return Instants.explicitForm(word)
+                    .<StartPosition>map(asTime -> new OffsetOrTime(offset, asTime))
+                    .orElse(new AtOffset(offset));
         }
         try {
-            return new AtTime(Instants.parse(text, zone).toEpochMilli());
+            // In a request, negative timestamps stand for the ends of the log.
+            return new AtTime(Math.max(0, time.get().toEpochMilli()));
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not beginning, end, end-5, an offset, or a time such as 2026-11-01T10:00", e);
+                    "'" + text + "' is not beginning, end, end-5, an offset, a time such as 2026-11-01T10:00, or how"
+                            + " long ago, such as 15m or 1h30m",
+                    e);
         }
     }
 }
