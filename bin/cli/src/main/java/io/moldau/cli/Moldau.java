@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.moldau.cli.common.ClusterOptions;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.StandardOutput;
+import io.moldau.config.ConfigException;
+import io.moldau.config.file.JaasFile;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.report.Untrusted;
 import io.moldau.server.Preloading;
@@ -50,7 +52,13 @@ public final class Moldau {
         // picocli would search every jar for Groovy, and load JDBC for types that no option has.
         System.setProperty("picocli.disable.closures", "true");
         System.setProperty("picocli.converters.excludes", "java.sql.*");
-        System.exit(run(Console.ofProcess(), arguments));
+        Console console = Console.ofProcess();
+        try {
+            JaasFile.install();
+        } catch (ConfigException e) {
+            console.warn(String.valueOf(e.getMessage())); // a command that needs the file fails later
+        }
+        System.exit(run(console, arguments));
     }
 
     /** Runs one command without exiting the process, and returns its exit code. */

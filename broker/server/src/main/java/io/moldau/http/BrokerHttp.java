@@ -75,8 +75,10 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Set<String> names;
 
     private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised) throws IOException {
-        this.credentials =
-                config.clientFile() == null ? Map.of() : ClientFile.read(Path.of(config.clientFile()), System.getenv());
+        this.credentials = config.clientFile() == null
+                ? Map.of()
+                : ClientFile.read(
+                        Path.of(config.clientFile()), System.getenv(), LoggerFactory.getLogger(BrokerHttp.class)::warn);
         this.names = lowerCase(Stream.of(
                         Stream.of(address.host()),
                         config.names().stream(),

@@ -3,6 +3,7 @@ package io.moldau.protocol.security;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.moldau.config.SslConfig.Store;
+import io.moldau.config.file.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -100,7 +101,9 @@ final class KeyStores {
     }
 
     private static String pem(@Nullable String inline, byte[] file) {
-        return inline == null ? new String(file, ISO_8859_1) : inline;
+        return inline == null
+                ? new String(file, Objects.requireNonNullElse(TextFile.utf16(file, file.length), ISO_8859_1))
+                : inline;
     }
 
     private static List<byte[]> blocks(String pem, String label) {

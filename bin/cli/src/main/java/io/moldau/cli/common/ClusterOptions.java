@@ -4,6 +4,7 @@ import io.moldau.admin.Admin;
 import io.moldau.config.file.ClientFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class ClusterOptions {
                     + SHORT_FILE + " <file> is the same")
     private @Nullable Path file;
 
+    /** A command asks several times, but a pipe can be read only once, and one warning is enough. */
+    private final Map<Path, Map<String, String>> files = new HashMap<>();
+
     /**
      * Replaces each {@code --config} that names a file with {@code --command-config}. The parser cannot have
      * both names, as the commands for topics take {@code --config key=value}, too.
@@ -79,21 +83,25 @@ public final class ClusterOptions {
         Map<String, String> all = new LinkedHashMap<>(Map.of(SERVERS, DEFAULT_SERVERS));
         String defaultProfile = environment.getOrDefault("MOLDAU_PROFILE", "");
         if (profile == null && !defaultProfile.isEmpty()) {
-            all.putAll(Profiles.read(defaultProfile, environment));
+            all.putAll(read(Profiles.file(defaultProfile, environment), console));
         }
         if (environment.containsKey("MOLDAU_BOOTSTRAP")) {
             all.put(SERVERS, environment.get("MOLDAU_BOOTSTRAP"));
         }
         if (profile != null) {
-            all.putAll(Profiles.read(profile, environment));
+            all.putAll(read(Profiles.file(profile, environment), console));
         }
         if (file != null) {
-            all.putAll(ClientFile.read(file, environment));
+            all.putAll(read(file, console));
         }
         if (bootstrap != null) {
             all.put(SERVERS, bootstrap);
         }
         return all;
+    }
+
+    private Map<String, String> read(Path path, Console console) {
+        return files.computeIfAbsent(path, unread -> ClientFile.read(unread, console.environment(), console::warn));
     }
 
     /** Creates the client of a command from its settings: a real one for users, a fake in tests. */

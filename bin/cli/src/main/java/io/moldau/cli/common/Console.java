@@ -38,6 +38,11 @@ public record Console(
         }
     }
 
+    /** Tells people of something that does not stop the command. The text may quote their input. */
+    public void warn(String text) {
+        err.println("moldau: warning: " + Untrusted.visible(text));
+    }
+
     /**
      * Text in a colour, if a person reads the output at a terminal and has not set {@code NO_COLOR}.
      *

@@ -1,7 +1,6 @@
 package io.moldau.cli.common;
 
 import io.moldau.config.Spelling;
-import io.moldau.config.file.ClientFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +20,11 @@ public final class Profiles {
     private Profiles() {}
 
     /**
-     * The settings of a profile.
+     * The file of a profile.
      *
      * @throws Failure if there is none of this name
      */
-    static Map<String, String> read(String name, Map<String, String> environment) {
+    static Path file(String name, Map<String, String> environment) {
         Path directory = directory(environment);
         Path file = directory.resolve(name + SUFFIX);
         if (!Files.exists(file)) {
@@ -34,7 +33,7 @@ public final class Profiles {
                     .orElse("write bootstrap.servers=host:9092 into " + file);
             throw new Failure("there is no profile " + name + "; " + hint);
         }
-        return ClientFile.read(file, environment);
+        return file;
     }
 
     /** The names of all profiles. */

@@ -43,7 +43,7 @@ public final class ZooKeeperOptions {
      *
      * @throws Failure if an option cannot be used
      */
-    public @Nullable ZkEnsemble ensemble() {
+    public @Nullable ZkEnsemble ensemble(Console console) {
         if (connect == null) {
             if (tlsFile != null || jaasFile != null) {
                 throw new Failure("--zk-tls-config-file and --zk-jaas-file need --zookeeper");
@@ -52,7 +52,7 @@ public final class ZooKeeperOptions {
         }
         try {
             Path embedded = EmbeddedDirectory.named(connect).orElse(null);
-            return embedded == null ? external(connect) : EmbeddedZooKeeper.find(embedded);
+            return embedded == null ? external(connect, console) : EmbeddedZooKeeper.find(embedded);
         } catch (IOException e) {
             throw new Failure("no embedded ZooKeeper of this user runs in " + connect, e);
         } catch (IllegalArgumentException e) {
@@ -60,8 +60,9 @@ public final class ZooKeeperOptions {
         }
     }
 
-    private ZkEnsemble external(String address) {
-        Map<String, String> properties = new HashMap<>(tlsFile == null ? Map.of() : ClientFile.read(tlsFile));
+    private ZkEnsemble external(String address, Console console) {
+        Map<String, String> properties =
+                new HashMap<>(tlsFile == null ? Map.of() : ClientFile.asWritten(tlsFile, console::warn));
         properties.keySet().removeIf(key -> !key.startsWith("zookeeper."));
         properties.put("zookeeper.connect", address);
         return ZkEnsemble.ofCommand(

@@ -66,7 +66,7 @@ public final class Doctor extends ClusterCommand {
             FactCollector collector = new FactCollector(admin, clock, pause);
             Facts facts = collector.collectAll(
                     isRemote(Objects.requireNonNull(clientProperties().get("bootstrap.servers"))));
-            ZkEnsemble ensemble = zooKeeper.ensemble();
+            ZkEnsemble ensemble = zooKeeper.ensemble(console);
             ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
             List<Finding> findings = new ArrayList<>(Check.examine(facts.with(nodes, machine), Check.all()));

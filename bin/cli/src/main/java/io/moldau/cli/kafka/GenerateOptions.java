@@ -2,15 +2,13 @@ package io.moldau.cli.kafka;
 
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.TopicDescription;
+import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.PlanFile;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.policy.ReplicaPlacement;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.report.Json;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,25 +36,12 @@ final class GenerateOptions {
     private boolean ignoreRacks;
 
     /** The topics to move. */
-    List<String> topics() {
+    List<String> topics(Console console) {
         Path named = KafkaCommand.required(file, "--topics-to-move-json-file");
-        List<String> topics = new ArrayList<>();
-        try {
-            if (Json.read(Files.readString(named)) instanceof Map<?, ?> document
-                    && document.get("topics") instanceof List<?> entries) {
-                for (Object each : entries) {
-                    if (each instanceof Map<?, ?> entry && entry.get("topic") instanceof String topic) {
-                        topics.add(topic);
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new Failure("cannot read " + named + ": " + e, e);
-        }
-        if (topics.isEmpty()) {
-            throw new Failure(named + " does not have the form {\"topics\":[{\"topic\":\"orders\"}],\"version\":1}");
-        }
-        return topics;
+        return PlanFile.read(named, "topics", "{\"topics\":[{\"topic\":\"orders\"}],\"version\":1}", console::warn)
+                .stream()
+                .map(entry -> entry.text("topic"))
+                .toList();
     }
 
     /** New brokers for each partition of a topic, as for a topic that is created now; the preferred leader first. */

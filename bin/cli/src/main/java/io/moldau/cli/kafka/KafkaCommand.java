@@ -43,6 +43,8 @@ abstract class KafkaCommand extends ClusterCommand {
 
     /** The client properties in a file, to which the caller may add; none without a file. */
     static Map<String, String> read(@Nullable String file, Console console) {
-        return file == null ? new TreeMap<>() : new TreeMap<>(ClientFile.read(Path.of(file), console.environment()));
+        return file == null
+                ? new TreeMap<>()
+                : new TreeMap<>(ClientFile.read(Path.of(file), console.environment(), console::warn));
     }
 }

@@ -190,7 +190,8 @@ public final class KafkaConfigs extends KafkaCommand {
     }
 
     private Map<String, String> added() {
-        Map<String, String> set = new LinkedHashMap<>(addFile == null ? Map.of() : ClientFile.read(Path.of(addFile)));
+        Map<String, String> set =
+                new LinkedHashMap<>(addFile == null ? Map.of() : ClientFile.asWritten(Path.of(addFile), console::warn));
         if (add != null) {
             for (String setting : add.split(BETWEEN_SETTINGS, -1)) {
                 int at = setting.indexOf('=');

@@ -45,6 +45,9 @@ public final class KafkaConsoleProducer implements Callable<Integer> {
             description = "A file of producer properties")
     private @Nullable String file;
 
+    @Option(names = "--raw", description = "Keep every byte of a line but its LF, as moldau produce --raw does")
+    private boolean raw;
+
     @SuppressWarnings("UnusedVariable") // has no effect that a user could see
     @Option(names = "--sync", description = "Accepted: the command ends when all records are acknowledged")
     private boolean sync;
@@ -89,6 +92,9 @@ public final class KafkaConsoleProducer implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(List.of("produce", topic, "--quiet"));
         server.addTo(arguments);
         addReader(arguments);
+        if (raw) {
+            arguments.add("--raw");
+        }
         Map<String, String> all = KafkaCommand.read(file, console);
         putIfSet(all, "acks", acks == null || !acks.equals("-1") ? acks : "all");
         putIfSet(all, "compression.type", compression);

@@ -6,6 +6,8 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.TopicPartition;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,15 +31,19 @@ public final class KafkaDeleteRecords extends KafkaCommand {
     @Override
     int run(Admin admin, Console console) {
         int[] failed = new int[1];
+        Map<TopicPartition, Long> offsets = PartitionFile.read(file, "offset", console);
         console.out().println("Executing records delete operation");
-        console.out().println("Records delete operation completed:");
-        PartitionFile.read(file, "offset").forEach((partition, offset) -> {
+        TopicPartition first = offsets.keySet().iterator().next();
+        offsets.forEach((partition, offset) -> {
             String result;
             try {
                 result = "low_watermark: " + Futures.await(admin.logs().deleteRecords(partition, offset));
             } catch (ApiException e) {
                 result = "error: " + ErrorNames.describe(e);
                 failed[0]++;
+            }
+            if (partition.equals(first)) {
+                console.out().println("Records delete operation completed:");
             }
             console.out().println("partition: " + partition + "\t" + result);
         });

@@ -101,7 +101,7 @@ public final class KafkaLeaderElection extends KafkaCommand {
             return List.of(new TopicPartition(topic, partition));
         }
         return file != null
-                ? List.copyOf(PartitionFile.read(file, null).keySet())
+                ? List.copyOf(PartitionFile.read(file, null, console).keySet())
                 : Futures.await(admin.topics()).stream()
                         .flatMap(each -> each.partitions().stream()
                                 .map(found -> new TopicPartition(each.name(), found.partition())))

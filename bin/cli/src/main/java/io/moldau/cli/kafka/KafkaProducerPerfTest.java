@@ -5,11 +5,11 @@ import io.moldau.cli.common.Failure;
 import io.moldau.cli.perf.Load;
 import io.moldau.cli.perf.Measurement;
 import io.moldau.config.ProducerConfig;
+import io.moldau.config.file.TextFile;
 import io.moldau.producer.Producer;
 import io.moldau.producer.Producers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -127,7 +127,7 @@ public final class KafkaProducerPerfTest implements Callable<Integer> {
         return 0;
     }
 
-    private LongFunction<byte[]> values() throws IOException {
+    private LongFunction<byte[]> values() {
         if (payload.size != null) {
             if (payload.size < 1 || payload.size > Load.MAX_BYTES) {
                 throw new Failure("--record-size must be from 1 to " + Load.MAX_BYTES);
@@ -138,15 +138,12 @@ public final class KafkaProducerPerfTest implements Callable<Integer> {
             return number -> Long.toString(number).getBytes(StandardCharsets.UTF_8);
         }
         console.out().println("Reading payloads from: " + payload.file.toAbsolutePath());
-        if (!Files.exists(payload.file) || Files.size(payload.file) == 0 || Files.size(payload.file) > Load.MAX_BYTES) {
-            throw new Failure(payload.file + " must exist, and have 1 to " + Load.MAX_BYTES + " bytes");
-        }
-        List<byte[]> values = Arrays.stream(
-                        Files.readString(payload.file).split(delimiter.equals("\\n") ? "\n" : delimiter, 0))
+        String text = TextFile.decode(payload.file.toString(), TextFile.bytes(payload.file, Load.MAX_BYTES));
+        List<byte[]> values = Arrays.stream(text.split(delimiter.equals("\\n") ? "\r?\n" : delimiter, 0))
                 .map(value -> value.getBytes(StandardCharsets.UTF_8))
                 .toList();
         console.out().println("Number of messages read: " + values.size());
-        if (values.isEmpty()) {
+        if (text.isEmpty() || values.isEmpty()) {
             throw new Failure(payload.file + " has no values");
         }
         SplittableRandom random = new SplittableRandom();

@@ -20,9 +20,7 @@ import io.moldau.report.Pause;
 import io.moldau.report.RefusalException;
 import io.moldau.report.placement.Plan.Move;
 import io.moldau.report.placement.Throttle;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -161,7 +159,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
 
     private void generate(ClusterDescription cluster, PrintStream out) {
         Map<TopicPartition, List<Integer>> proposed = new TreeMap<>();
-        for (String name : proposal.topics()) {
+        for (String name : proposal.topics(console)) {
             TopicDescription topic = cluster.topics().stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
@@ -182,11 +180,7 @@ public final class KafkaReassignPartitions extends KafkaCommand {
         if (file == null) {
             throw new Failure("Missing required argument \"--reassignment-json-file\"");
         }
-        try {
-            return ReassignmentFile.read(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ReassignmentFile.read(file, console);
     }
 
     private void execute(

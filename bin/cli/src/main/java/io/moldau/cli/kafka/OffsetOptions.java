@@ -15,9 +15,7 @@ import io.moldau.report.Untrusted;
 import io.moldau.report.action.OffsetReset;
 import io.moldau.report.action.OffsetReset.NewOffset;
 import io.moldau.report.action.ResetTarget;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -33,11 +30,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code kafka-consumer-groups --reset-offsets} and {@code --delete-offsets}. */
 final class OffsetOptions {
-
-    private static final String FIELD = "(\"(?:[^\"]++|\"\")++\"|[^\",]+)";
-
-    /** A line of a file with offsets; a group may come first. */
-    private static final Pattern CSV_LINE = Pattern.compile("(?:" + FIELD + ",)?" + FIELD + ",(\\d{1,9}),(\\d{1,18})");
 
     /** Names that need no quotes in a CSV file; Kafka's tool quotes all longer ones. */
     private static final Pattern UNQUOTED = Pattern.compile("[^\\x00-,\\\\]{1,24}");
@@ -100,7 +92,7 @@ final class OffsetOptions {
     /** Returns whether all groups could be reset. */
     boolean reset(Admin admin, List<String> groups, Console console) {
         Map<String, Map<TopicPartition, Long>> plans =
-                target == null || target.file == null ? null : plans(target.file, groups);
+                target == null || target.file == null ? null : OffsetFile.read(target.file, groups, console::warn);
         if (plans == null && allTopics == !topics.isEmpty()) {
             throw new Failure("choose either --topic or --all-topics");
         }
@@ -169,34 +161,6 @@ final class OffsetOptions {
 
     private static String csv(String name) {
         return UNQUOTED.matcher(name).matches() ? name : "\"" + name.replace("\"", "\"\"") + "\"";
-    }
-
-    private static String unquoted(String field) {
-        return field.startsWith("\"") ? field.substring(1, field.length() - 1).replace("\"\"", "\"") : field;
-    }
-
-    /** The offsets in a file, by group. */
-    private static Map<String, Map<TopicPartition, Long>> plans(Path file, List<String> groups) {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new Failure("cannot read " + file + ": " + e, e);
-        }
-        Map<String, Map<TopicPartition, Long>> plans = new TreeMap<>();
-        for (String line : lines) {
-            Matcher parts = CSV_LINE.matcher(line);
-            if (!parts.matches() || (parts.group(1) == null && groups.size() != 1)) {
-                throw new Failure("'" + line + "' in " + file + " does not have the form "
-                        + (groups.size() == 1 ? "" : "group,") + "topic,partition,offset");
-            }
-            plans.computeIfAbsent(
-                            parts.group(1) == null ? groups.get(0) : unquoted(parts.group(1)), group -> new TreeMap<>())
-                    .put(
-                            new TopicPartition(unquoted(parts.group(2)), Integer.parseInt(parts.group(3))),
-                            Long.parseLong(parts.group(4)));
-        }
-        return plans;
     }
 
     /** Deletes the committed offsets in the chosen topics; returns whether all are gone. */

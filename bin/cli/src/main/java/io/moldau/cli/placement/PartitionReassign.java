@@ -19,8 +19,6 @@ import io.moldau.report.placement.Layout;
 import io.moldau.report.placement.Plan;
 import io.moldau.report.placement.Plan.Move;
 import io.moldau.report.placement.PlanExecutor;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -176,11 +174,7 @@ public final class PartitionReassign extends AdminCommand {
             if (!names.isEmpty()) {
                 throw new Failure("with --from-file the partitions come from the file; name none");
             }
-            try {
-                return ReassignmentFile.read(action.file);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return ReassignmentFile.read(action.file, console);
         }
         Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
         for (TopicPartition partition : named(admin)) {

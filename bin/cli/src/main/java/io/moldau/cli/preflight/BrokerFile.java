@@ -1,5 +1,6 @@
 package io.moldau.cli.preflight;
 
+import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.process.BrokerStart;
 import io.moldau.config.BrokerConfig;
@@ -51,10 +52,10 @@ record BrokerFile(
     }
 
     /** @throws Failure if the file cannot be read */
-    static BrokerFile read(Path path, List<String> overrides, Map<String, String> environment) {
+    static BrokerFile read(Path path, List<String> overrides, Console console) {
         Set<Problem> problems = new LinkedHashSet<>();
-        Map<String, String> written =
-                resolved(BrokerConfig.merged(BrokerStart.read(path), overrides), environment, problems);
+        Map<String, String> written = resolved(
+                BrokerConfig.merged(BrokerStart.read(path, console::warn), overrides), console.environment(), problems);
         if (written.keySet().stream().allMatch(key -> KeyTable.broker().find(key) == null)) {
             throw new Failure(path + " has no key of a broker: name the broker's server.properties");
         }

@@ -59,7 +59,7 @@ public final class Preflight extends ClusterCommand {
 
     @Override
     public Integer call() {
-        BrokerFile file = BrokerFile.read(path, overrides, console.environment());
+        BrokerFile file = BrokerFile.read(path, overrides, console);
         int broker = DiskChecks.brokerId(file);
         Report report = new Report();
         try (Admin admin = connect()) {

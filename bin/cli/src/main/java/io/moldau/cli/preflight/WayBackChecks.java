@@ -67,10 +67,12 @@ record WayBackChecks(Subject subject, Report report) {
         try (InputStream in = Files.newInputStream(path)) {
             Properties asKafkaReads = new Properties();
             asKafkaReads.load(in);
-            if (!asKafkaReads.keySet().containsAll(BrokerStart.read(path).keySet())) {
+            if (!asKafkaReads
+                    .keySet()
+                    .containsAll(BrokerStart.read(path, warning -> {}).keySet())) {
                 report.obstacle(
                         "encoding",
-                        path + " has a byte order mark",
+                        path + " has a byte order mark, or is in UTF-16",
                         "Kafka takes the mark for a part of a key, and misses that setting",
                         "save the file as UTF-8 without a byte order mark");
             }

@@ -10,9 +10,7 @@ import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
 import io.moldau.server.logging.LogSetup;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -53,7 +52,7 @@ public final class BrokerStart implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Properties properties = read(file);
+        Properties properties = read(file, console::warn);
         if (container) {
             properties.putAll(ContainerVariables.settings(console.environment()));
         }
@@ -79,20 +78,11 @@ public final class BrokerStart implements Callable<Integer> {
         }
     }
 
-    /**
-     * Reads the file as Kafka does: in ISO-8859-1, where every byte is a character.
-     *
-     * @throws Failure if it cannot be read
-     */
-    public static Properties read(Path file) {
-        try {
-            return PropertiesFile.read(file, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException e) {
-            throw new Failure("there is no file " + file + "; config/server.properties is an example", e);
-        } catch (AccessDeniedException e) {
-            throw new Failure("cannot read " + file + ": permission denied", e);
-        } catch (IOException e) {
-            throw new Failure("cannot read " + file + ": " + e.getMessage(), e);
+    /** Reads the file of a broker: see {@link PropertiesFile#ofBroker}. */
+    public static Properties read(Path file, Consumer<String> warnings) {
+        if (Files.notExists(file)) {
+            throw new Failure("there is no file " + file + "; config/server.properties is an example");
         }
+        return PropertiesFile.ofBroker(file, warnings);
     }
 }

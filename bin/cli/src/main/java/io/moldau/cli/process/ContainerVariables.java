@@ -1,8 +1,8 @@
 package io.moldau.cli.process;
 
 import io.moldau.cli.common.Failure;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.moldau.config.ConfigException;
+import io.moldau.config.file.TextFile;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +14,7 @@ final class ContainerVariables {
 
     private static final String PREFIX = "KAFKA_";
     private static final Path SECRETS = Path.of("/etc/kafka/secrets");
+    private static final int MAX_PASSWORD_BYTES = 4096;
 
     /** Those of the JVM and of logging, and those that Kubernetes adds for a service whose name begins with "kafka". */
     private static final Pattern NO_SETTING = Pattern.compile("VERSION|HOME|DEBUG|(.*_)?OPTS|JMX_(PORT|HOSTNAME)"
@@ -61,9 +62,9 @@ final class ContainerVariables {
 
     private static String password(String variable, Path file) {
         try {
-            return Files.readString(file).replaceAll("^\\uFEFF|[\r\n]+$", "");
-        } catch (IOException e) {
-            throw new Failure(variable + " names " + file + ", which cannot be read: " + e, e);
+            return TextFile.read(file, MAX_PASSWORD_BYTES).replaceAll("[\r\n]+$", "");
+        } catch (ConfigException e) {
+            throw new Failure(variable + " names " + file + ", which cannot be read: " + e.getMessage(), e);
         }
     }
 }

@@ -7,8 +7,10 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.ExitHook;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.LineReader;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Units;
+import io.moldau.config.file.TextFile;
 import io.moldau.report.records.Header;
 import io.moldau.report.records.RecordWriter;
 import io.moldau.report.records.RecordWriter.Outgoing;
@@ -63,6 +65,12 @@ public final class Produce extends ClusterCommand {
             description = "Each line begins with headers of its record, name:value,name:value, and a tab")
     private boolean lineHeaders;
 
+    @Option(
+            names = "--raw",
+            description =
+                    "Keep every byte of a line but its LF: also a CR, a byte order mark, and what looks like UTF-16")
+    private boolean raw;
+
     @Option(names = "--partition", paramLabel = "<n>", description = "Write to this partition, whatever the key")
     private @Nullable Integer partition;
 
@@ -116,20 +124,59 @@ public final class Produce extends ClusterCommand {
     public Integer call() throws IOException {
         checkConnection();
         ProduceResults outcomes = new ProduceResults(console, detail());
+        Failure badLine = null;
         // Lines that were read before a signal must still be written.
         try (RecordWriter writer = writers.apply(producerProperties());
                 ExitHook hook = new ExitHook("flush", writer::flush)) {
-            LineReader lines = new LineReader(console.in(), MAX_LINE_BYTES);
-            for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                outcomes.expect(writer.send(outgoing(line)));
+            try {
+                send(writer, outcomes);
+            } catch (Failure e) {
+                badLine = e;
             }
             writer.flush();
             outcomes.awaitAll();
+        }
+        if (badLine != null) {
+            long stored = outcomes.expected() - outcomes.failed();
+            throw new Failure(
+                    "standard input, " + badLine.getMessage() + "\n"
+                            + (stored == 0
+                                    ? "Nothing is stored"
+                                    : (stored == 1 ? "1 record" : stored + " records") + " of the lines before it "
+                                            + (stored == 1 ? "is" : "are") + " stored; nothing from this line on"),
+                    badLine);
         }
         if (outcomes.failed() > 0) {
             throw new Failure(outcomes.failed() + " of " + outcomes.expected() + " records were not stored");
         }
         return 0;
+    }
+
+    private void send(RecordWriter writer, ProduceResults outcomes) throws IOException {
+        LineReader lines = new LineReader(console.in(), MAX_LINE_BYTES, raw);
+        boolean hasParts = lineHeaders || (keySeparator != null && !keySeparator.isEmpty());
+        boolean checksEncoding = !raw;
+        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            // Without parts, an empty line is an empty value, as for Kafka's tool.
+            if (line.length == 0 && hasParts) {
+                continue;
+            }
+            if (checksEncoding && !isAscii(line) && TextFile.utf8(line) == null) {
+                checksEncoding = false;
+                console.warn("standard input, line " + lines.number() + " is not in UTF-8; such lines keep their bytes."
+                        + " Convert Latin-1 with iconv -f latin1 -t utf8, or pass --raw if the bytes are meant");
+            }
+            outcomes.expect(writer.send(outgoing(line, lines.number())), lines.number());
+        }
+    }
+
+    private static boolean isAscii(byte[] line) {
+        for (byte each : line) {
+            if (each < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private ProduceResults.Detail detail() {
@@ -160,18 +207,18 @@ public final class Produce extends ClusterCommand {
         return all;
     }
 
-    private Outgoing outgoing(byte[] line) {
+    private Outgoing outgoing(byte[] line, long number) {
         List<Header> all = new ArrayList<>(headers);
         byte[] rest = line;
         if (lineHeaders) {
-            int end = find(line, "\t", "tab after its headers");
-            all.addAll(headers(new String(line, 0, end, StandardCharsets.UTF_8)));
+            int end = find(line, "\t", "tab after its headers", number);
+            all.addAll(headers(new String(line, 0, end, StandardCharsets.UTF_8), number));
             rest = Arrays.copyOfRange(line, end + 1, line.length);
         }
         byte[] key = null;
         byte[] value = rest;
         if (keySeparator != null) {
-            int at = find(rest, keySeparator, "key separator '" + keySeparator + "'");
+            int at = find(rest, keySeparator, "key separator '" + keySeparator + "'", number);
             key = Arrays.copyOf(rest, at);
             int length = keySeparator.getBytes(StandardCharsets.UTF_8).length;
             value = Arrays.copyOfRange(rest, at + length, rest.length);
@@ -180,12 +227,13 @@ public final class Produce extends ClusterCommand {
         return new Outgoing(topic, partition, key, tombstone ? null : value, all);
     }
 
-    private static List<Header> headers(String text) {
+    private static List<Header> headers(String text, long number) {
         List<Header> found = new ArrayList<>();
         for (String each : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             int colon = each.indexOf(':');
             if (colon < 0) {
-                throw new Failure("'" + each + "' is no header: --line-headers expects name:value,name:value");
+                throw new Failure("line " + number + ": '" + each
+                        + "' is no header: --line-headers expects name:value,name:value");
             }
             found.add(new Header(
                     each.substring(0, colon), each.substring(colon + 1).getBytes(StandardCharsets.UTF_8)));
@@ -193,10 +241,10 @@ public final class Produce extends ClusterCommand {
         return found;
     }
 
-    private static int find(byte[] line, String text, String name) {
+    private static int find(byte[] line, String text, String name, long number) {
         int at = indexOf(line, text.getBytes(StandardCharsets.UTF_8));
         if (at < 0) {
-            throw new Failure("a line has no " + name);
+            throw new Failure("line " + number + " has no " + name);
         }
         return at;
     }

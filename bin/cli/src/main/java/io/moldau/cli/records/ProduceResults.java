@@ -44,12 +44,12 @@ final class ProduceResults {
         this.detail = detail;
     }
 
-    void expect(CompletableFuture<Stored> record) {
+    void expect(CompletableFuture<Stored> record, long line) {
         expected++;
         pending.incrementAndGet();
         long sentNanos = System.nanoTime();
         CompletableFuture<Stored> unused = record.whenComplete((stored, failure) -> {
-            report(stored, failure, sentNanos);
+            report(stored, failure, sentNanos, line);
             release();
         });
     }
@@ -77,12 +77,13 @@ final class ProduceResults {
         return failed.get();
     }
 
-    private void report(@Nullable Stored stored, @Nullable Throwable failure, long sentNanos) {
+    private void report(@Nullable Stored stored, @Nullable Throwable failure, long sentNanos, long line) {
         if (stored == null) {
             // Prints only the first error: when a broker fails, thousands of records have the same one.
             if (failed.getAndIncrement() == 0) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                err.println("moldau: a record was not stored: " + (cause == null ? "cancelled" : cause.getMessage()));
+                err.println("moldau: the record of line " + line + " was not stored: "
+                        + (cause == null ? "cancelled" : cause.getMessage()));
             }
             return;
         }

@@ -11,8 +11,6 @@ import io.moldau.config.file.LogDirDefault;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +39,8 @@ final class BrokerOptions {
         if (RecoveryFile.BACKUP.matches(LocalFiles.read(file))) {
             throw new Failure(file + " is a backup, not a broker's properties: see moldau metadata restore --help");
         }
+        Properties properties = PropertiesFile.ofBroker(file, console::warn);
         try {
-            Properties properties = PropertiesFile.read(file, StandardCharsets.ISO_8859_1);
             Map<String, String> settings =
                     ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
             if (settings.keySet().stream().allMatch(key -> KeyTable.broker().find(key) == null)) {
@@ -50,8 +48,6 @@ final class BrokerOptions {
             }
             settings.putIfAbsent("zookeeper.set.acl", "false"); // a tool would set ACLs whenever it has an identity
             return BrokerConfig.of(LogDirDefault.apply(settings));
-        } catch (IOException e) {
-            throw new Failure("cannot read " + file + ": " + e.getMessage(), e);
         } catch (ConfigException e) {
             throw new Failure(file + ": " + e.getMessage(), e);
         }

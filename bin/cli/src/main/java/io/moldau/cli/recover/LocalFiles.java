@@ -3,6 +3,7 @@ package io.moldau.cli.recover;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.maintenance.recover.RecoveryFile;
 import io.moldau.cli.common.Failure;
+import io.moldau.config.file.TextFile;
 import io.moldau.protocol.wire.Message;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -16,16 +17,12 @@ import java.util.Objects;
 /** Reads the files that an operator names, and writes those with secrets. */
 final class LocalFiles {
 
+    private static final int MAX_BYTES = 1 << 30;
+
     private LocalFiles() {}
 
     static byte[] read(Path file) {
-        try {
-            return Files.readAllBytes(file);
-        } catch (NoSuchFileException e) {
-            throw new Failure("there is no file " + file, e);
-        } catch (IOException e) {
-            throw new Failure("cannot read " + file + ": " + reason(e), e);
-        }
+        return TextFile.bytes(file, MAX_BYTES);
     }
 
     /**

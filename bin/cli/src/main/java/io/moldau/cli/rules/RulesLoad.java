@@ -6,11 +6,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.moldau.config.file.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -47,19 +43,11 @@ public final class RulesLoad extends AdminCommand {
     }
 
     private String read() {
-        try (InputStream in = new FileInputStream(file.toFile())) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new Failure(file + " has more than " + MAX_BYTES + " bytes; split it into several rule files");
-            }
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new Failure(file + " is not text in UTF-8", e);
-        } catch (IOException e) {
-            throw new Failure("cannot read " + e.getMessage(), e);
+        // UTF-16 has two bytes where the cluster stores one.
+        String text = TextFile.read(file, 4 * MAX_BYTES).replaceAll("\r\n?", "\n");
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+            throw new Failure(file + " has more than " + MAX_BYTES + " bytes; split it into several rule files");
         }
+        return text;
     }
 }

@@ -30,7 +30,7 @@ abstract class UserCommand extends ClusterCommand {
 
     @Override
     public final Integer call() {
-        ZkEnsemble ensemble = zooKeeper.ensemble();
+        ZkEnsemble ensemble = zooKeeper.ensemble(console);
         if (ensemble == null) {
             try (Admin admin = connect()) {
                 run(admin.users(), console);

@@ -6,11 +6,11 @@ import io.moldau.admin.UserAdmin.Password;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
+import io.moldau.cli.common.LineReader;
+import io.moldau.config.file.TextFile;
 import io.moldau.protocol.security.ScramMechanism;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -65,6 +65,10 @@ public final class UserCreate extends UserCommand {
             throw new Failure("user " + name + " exists\nGive it another password with: --replace");
         }
         String password = password(console);
+        if (password.chars().anyMatch(c -> c > 0x7f)) {
+            console.warn("the password has letters outside of ASCII. In a file of properties, for Moldau as for Kafka,"
+                    + " write them as escapes: \\u00fc for \u00fc");
+        }
         // The former password must not stay valid with another mechanism.
         former.removeAll(mechanisms);
         Futures.await(users.alter(
@@ -85,21 +89,16 @@ public final class UserCreate extends UserCommand {
             }
             return new String(typed);
         }
+        String source = file == null ? "standard input" : file.toString();
         try (InputStream in = file == null ? console.in() : Files.newInputStream(file)) {
-            return firstLine(in);
+            byte[] line = new LineReader(in, MAX_PASSWORD_BYTES, false).next();
+            return line == null
+                    ? ""
+                    : TextFile.decode(source, line).lines().findFirst().orElse("");
+        } catch (Failure e) {
+            throw new Failure("cannot read a password from " + source + ": " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new Failure("cannot read a password from " + (file == null ? "standard input" : file), e);
+            throw new Failure("cannot read a password from " + source, e);
         }
-    }
-
-    private static String firstLine(InputStream in) throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = in.read(); next != -1 && next != '\n' && next != '\r'; next = in.read()) {
-            if (line.size() == MAX_PASSWORD_BYTES) {
-                throw new Failure("the password is longer than " + MAX_PASSWORD_BYTES + " bytes");
-            }
-            line.write(next);
-        }
-        return line.toString(StandardCharsets.UTF_8);
     }
 }

@@ -99,7 +99,7 @@ class ProfilesTest {
         assertThat(run("--profile", "stagign")).isOne();
         assertThat(console.err()).contains("there is no profile stagign; did you mean staging?");
         assertThat(run("--command-config", home.resolve("none").toString())).isOne();
-        assertThat(console.err()).contains("cannot read the client properties in");
+        assertThat(console.err()).contains("there is no file");
     }
 
     private int run(String... arguments) {

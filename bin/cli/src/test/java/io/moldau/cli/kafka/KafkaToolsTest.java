@@ -129,7 +129,17 @@ class KafkaToolsTest {
         assertThat(run(KafkaConsumerGroups::new, reset)).isOne();
         assertThat(console.out()).contains("No reset plan for group other found");
         Files.writeString(file, "orders,zero,2\n");
-        refuses(KafkaConsumerGroups::new, "does not have the form topic,partition,offset", reset);
+        refuses(KafkaConsumerGroups::new, "line 1: the partition 'zero' must be", reset);
+        Files.writeString(file, "orders,2\n");
+        refuses(KafkaConsumerGroups::new, "line 1 does not have the form topic,partition,offset", reset);
+    }
+
+    @Test
+    void nothingIsCalledCompletedBeforeTheFileIsRead(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("delete.json"), "{\"partitions\":[{\"topic\":\"orders\"}]}");
+
+        refuses(KafkaDeleteRecords::new, "line 1: \"partition\" is missing", "--offset-json-file", file.toString());
+        assertThat(console.out()).isEmpty();
     }
 
     /** Kafka's tool quotes names of more than 24 characters, and those with a character that CSV may need. */

@@ -658,8 +658,14 @@ class PreflightTest {
                 Stream.concat(Stream.of(file.toString()), Stream.of(options)).toArray(String[]::new));
     }
 
+    /** Each line takes the place of an earlier one with its key. */
     private void add(String... lines) throws IOException {
-        Files.writeString(file, "\n" + String.join("\n", lines), APPEND);
+        List<String> all = new ArrayList<>(Files.readAllLines(file));
+        for (String line : lines) {
+            all.removeIf(earlier -> earlier.startsWith(line.split("=", 2)[0] + "="));
+            all.add(line);
+        }
+        Files.write(file, all);
     }
 
     private void runMoldau() {

@@ -73,8 +73,25 @@ class ProduceTest {
 
     @Test
     void aLineWithoutItsSeparatorIsAFailure() {
-        assertThat(run("k\n", "t", "-k", ":")).isEqualTo(1);
-        assertThat(console.err()).isEqualTo("moldau: a line has no key separator ':'\n");
+        assertThat(run("a:1\n\nb:2\nk\nc:3\n", "t", "-k", ":", "--partition", "0"))
+                .isEqualTo(1);
+
+        assertThat(written(0)).extracting(r -> text(r.key())).containsExactly("a", "b");
+        assertThat(console.err())
+                .isEqualTo("moldau: standard input, line 4 has no key separator ':'\n"
+                        + "2 records of the lines before it are stored; nothing from this line on\n");
+    }
+
+    @Test
+    void aFileOfWindowsHasItsKeysAndTombstonesUnlessItsBytesAreAskedFor() {
+        String saved = "\uFEFFalice:1\r\nbob:NULL\r\n";
+        run(saved, "t", "-k", ":", "--null", "NULL", "--partition", "0");
+        run(saved, "t", "-k", ":", "--null", "NULL", "--partition", "1", "--raw");
+
+        assertThat(written(0)).extracting(r -> text(r.key())).containsExactly("alice", "bob");
+        assertThat(written(0)).extracting(r -> text(r.value())).containsExactly("1", null);
+        assertThat(written(1)).extracting(r -> text(r.key())).containsExactly("\uFEFFalice", "bob");
+        assertThat(written(1)).extracting(r -> text(r.value())).containsExactly("1\r", "NULL\r");
     }
 
     @Test
@@ -83,7 +100,8 @@ class ProduceTest {
 
         assertThat(run("a\nb\n", "t")).isEqualTo(1);
         assertThat(console.err())
-                .isEqualTo("moldau: a record was not stored: no room\nmoldau: 2 of 2 records were not stored\n");
+                .isEqualTo(
+                        "moldau: the record of line 1 was not stored: no room\nmoldau: 2 of 2 records were not stored\n");
     }
 
     @Test

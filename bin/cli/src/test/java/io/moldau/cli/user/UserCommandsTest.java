@@ -6,6 +6,7 @@ import io.moldau.admin.UserAdmin.Password;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +46,7 @@ class UserCommandsTest {
 
     @Test
     void replacesAPasswordOnlyOnRequestAndThenForEveryMechanism(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("password"), "new\n");
+        Path file = Files.writeString(directory.resolve("password"), "new\r\n", StandardCharsets.UTF_16);
         create("old", "alice");
         assertThat(create("other", "alice")).isOne();
         assertThat(passwords()).containsOnly("old");

@@ -2,7 +2,6 @@ package io.moldau.config.file;
 
 import io.moldau.config.ConfigException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,15 +125,32 @@ public final class ConfigProviders {
     }
 
     private static @Nullable String findInFile(String path, String key) throws IOException {
-        return PropertiesFile.read(Path.of(path), StandardCharsets.UTF_8).getProperty(key);
+        // Kafka reads these files as UTF-8.
+        return PropertiesFile.read(existing(path), name -> false, warning -> {}).getProperty(key);
     }
 
     /** The key is a file name; one that leads out of the directory is refused. */
     private static @Nullable String findInDirectory(String path, String key) throws IOException {
         Path file = Path.of(path).resolve(key);
-        return Path.of(path).equals(file.getParent()) && Files.isRegularFile(file)
-                ? Files.readString(file, StandardCharsets.UTF_8)
-                : null;
+        return Path.of(path).equals(file.getParent()) && Files.isRegularFile(file) ? exactText(file) : null;
+    }
+
+    /** The whole content is the value, as in Kafka. */
+    private static String exactText(Path file) throws IOException {
+        String text = TextFile.utf8(TextFile.bytes(file, PropertiesFile.MAX_BYTES));
+        if (text == null) {
+            throw new IOException(file + " is not in UTF-8; save it so");
+        }
+        return text;
+    }
+
+    /** Fails so that the message names the variable. */
+    private static Path existing(String path) throws IOException {
+        Path file = Path.of(path);
+        if (!Files.isReadable(file)) {
+            throw new FileSystemException(path);
+        }
+        return file;
     }
 
     private Provider environment(String provider) {

@@ -1,6 +1,6 @@
 /**
- * Reads the files that hold settings, and resolves the variables in them. The only package of this module that opens
- * files.
+ * Reads the text files that people save, and resolves the variables in settings. The only package of this module
+ * that opens files.
  *
  * <p>The package is internal and may change.
  */

@@ -1,9 +1,8 @@
 package io.moldau.controller.store.zookeeper;
 
 import io.moldau.config.ConfigException;
+import io.moldau.config.file.JaasFile;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.URIParameter;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -78,13 +77,11 @@ final class ZkLogin extends Configuration {
 
     private static Configuration read(@Nullable Path file) {
         try {
-            return file == null
-                    ? Configuration.getConfiguration()
-                    : Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
-        } catch (GeneralSecurityException | SecurityException e) {
+            return file == null ? Configuration.getConfiguration() : JaasFile.read(file);
+        } catch (SecurityException e) {
             // The JDK's message quotes the file, which has passwords.
-            throw new ConfigException((file == null ? System.getProperty("java.security.auth.login.config") : file)
-                    + " is not a readable JAAS file");
+            throw new ConfigException(
+                    System.getProperty("java.security.auth.login.config") + " is not a readable JAAS file");
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.config.ClientConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
 import io.moldau.config.SslConfig;
+import io.moldau.config.file.TextFile;
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.TlsContext;
@@ -104,8 +105,8 @@ final class ProviderUrl {
         try (InputStream in = Files.newInputStream(Path.of(url))) {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             append(in.readNBytes(MAX_BYTES + 1), content);
-            return content.toString(UTF_8);
-        } catch (IOException | IllegalStateException e) {
+            return TextFile.decode(url.getPath(), content.toByteArray());
+        } catch (IOException | IllegalStateException | ConfigException e) {
             throw new IOException(key + ": " + e, e);
         }
     }

@@ -1,0 +1,154 @@
+package io.moldau.cli.common;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.moldau.config.file.TextFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the lines of a stream as bytes, each as soon as it has arrived; the last line may lack its line end. Not for
+ * several threads.
+ */
+public final class LineReader {
+
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final byte[] MARK = TextFile.MARK.getBytes(UTF_8);
+
+    /** Two characters of UTF-16, the least that shows this encoding. */
+    private static final int START_BYTES = 4;
+
+    private final InputStream in;
+    private final int maxBytes;
+    private final boolean raw;
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private int next;
+    private int limit;
+    private boolean hasEnded;
+    private long number;
+    private @Nullable Charset utf16;
+
+    /**
+     * A reader of a stream, which the caller closes.
+     *
+     * @param maxBytes the limit for one line
+     * @param raw whether a line keeps all bytes but its LF. Otherwise it also loses a byte order mark and the CR of
+     *     CRLF, and UTF-16 becomes UTF-8
+     */
+    public LineReader(InputStream in, int maxBytes, boolean raw) {
+        this.in = in;
+        this.maxBytes = maxBytes;
+        this.raw = raw;
+    }
+
+    /**
+     * The next line without its line end, or null at the end of the input.
+     *
+     * @throws Failure if the line is too long, or is not in the UTF-16 of the lines before it
+     */
+    public byte @Nullable [] next() throws IOException {
+        if (number++ == 0 && !raw) {
+            findEncoding();
+        }
+        if (!hasMore()) {
+            return null;
+        }
+        byte[] line = utf16 == null ? eightBitLine() : wideLine(utf16);
+        if (raw) {
+            return line;
+        }
+        int from = Arrays.equals(line, 0, Math.min(line.length, MARK.length), MARK, 0, MARK.length) ? MARK.length : 0;
+        int to = line.length > from && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+        if (from == line.length && from > 0 && hasEnded) {
+            return null; // an empty file with a mark
+        }
+        return to - from == line.length ? line : Arrays.copyOfRange(line, from, to);
+    }
+
+    /** The number of the line that {@link #next} has read last, from 1. */
+    public long number() {
+        return number;
+    }
+
+    /** Waits for no byte behind a line end, as a person may be typing. */
+    private void findEncoding() throws IOException {
+        while (!hasEnded && limit < START_BYTES && new String(buffer, 0, limit, UTF_8).indexOf('\n') < 0) {
+            fill();
+        }
+        utf16 = TextFile.utf16(buffer, limit);
+    }
+
+    private byte[] eightBitLine() throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        while (hasMore()) {
+            int end = next;
+            while (end < limit && buffer[end] != '\n') {
+                end++;
+            }
+            line.write(buffer, next, end - next);
+            checkSize(line);
+            next = Math.min(end + 1, limit);
+            if (end < limit) {
+                break;
+            }
+        }
+        return line.toByteArray();
+    }
+
+    private byte[] wideLine(Charset order) throws IOException {
+        int lineEnd = order.equals(UTF_16LE) ? '\n' << 8 : '\n';
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        while (hasMore()) {
+            int first = buffer[next++] & 0xff;
+            if (!hasMore()) {
+                throw notUtf16();
+            }
+            int second = buffer[next++] & 0xff;
+            int unit = first << 8 | second;
+            if (unit == lineEnd) {
+                break;
+            } else if (unit == 0) {
+                throw notUtf16();
+            }
+            line.write(first);
+            line.write(second);
+            checkSize(line);
+        }
+        byte[] bytes = line.toByteArray();
+        String text = new String(bytes, order);
+        if (!Arrays.equals(text.getBytes(order), bytes) || (hasEnded && TextFile.startOfEightBitLine(bytes) >= 0)) {
+            throw notUtf16();
+        }
+        return text.getBytes(UTF_8);
+    }
+
+    private Failure notUtf16() {
+        return new Failure("line " + number + " is not in UTF-16, although the input begins so");
+    }
+
+    private void checkSize(ByteArrayOutputStream line) {
+        if (line.size() > maxBytes) {
+            throw new Failure("line " + number + " is longer than " + maxBytes + " bytes");
+        }
+    }
+
+    private boolean hasMore() throws IOException {
+        if (next == limit && !hasEnded) {
+            next = 0;
+            limit = 0;
+            fill();
+        }
+        return next < limit;
+    }
+
+    private void fill() throws IOException {
+        int count = in.read(buffer, limit, buffer.length - limit);
+        hasEnded = count <= 0;
+        limit += Math.max(0, count);
+    }
+}
