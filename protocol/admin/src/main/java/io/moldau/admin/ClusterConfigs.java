@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** {@link ConfigAdmin} over Kafka's protocol: a broker answers for its own configuration, any broker for the rest. */
 final class ClusterConfigs implements ConfigAdmin {
@@ -41,28 +42,35 @@ final class ClusterConfigs implements ConfigAdmin {
     @Override
     public CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describe(
             Collection<ConfigResource> resources, Set<String> keys) {
+        return describe(resources, keys, error -> error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Override
+    public CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describePermitted(
+            Collection<ConfigResource> resources, Set<String> keys) {
+        return describe(resources, keys, error -> error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || error.isDenial());
+    }
+
+    private CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describe(
+            Collection<ConfigResource> resources, Set<String> keys, Predicate<ErrorCode> isOmitted) {
         List<CompletableFuture<Map<ConfigResource, List<ConfigValue>>>> requests = new ArrayList<>();
         List<ConfigResource> shared = new ArrayList<>();
         for (ConfigResource resource : resources) {
             if (resource.isOneBroker()) {
-                requests.add(describeTogether(List.of(resource), keys));
+                requests.add(describeTogether(List.of(resource), keys, isOmitted));
             } else {
                 shared.add(resource);
             }
         }
         if (!shared.isEmpty()) {
-            requests.add(describeTogether(shared, keys));
+            requests.add(describeTogether(shared, keys, isOmitted));
         }
-        return Futures.all(requests).thenApply(parts -> {
-            Map<ConfigResource, List<ConfigValue>> all = new LinkedHashMap<>();
-            parts.forEach(all::putAll);
-            return all;
-        });
+        return Futures.union(requests);
     }
 
     /** Describes resources that one broker answers for. */
     private CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describeTogether(
-            List<ConfigResource> resources, Set<String> keys) {
+            List<ConfigResource> resources, Set<String> keys, Predicate<ErrorCode> isOmitted) {
         DescribeConfigsRequest request = DescribeConfigsRequest.builder()
                 .resources(resources.stream()
                         .map(resource -> new DescribeConfigsResource(
@@ -76,7 +84,7 @@ final class ClusterConfigs implements ConfigAdmin {
             Map<ConfigResource, List<ConfigValue>> found = new LinkedHashMap<>();
             for (DescribeConfigsResult result : answer.results()) {
                 ConfigResource resource = byName.get(result.resourceType() + " " + result.resourceName());
-                if (resource != null && result.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+                if (resource != null && !isOmitted.test(ErrorCode.of(result.errorCode()))) {
                     ResponseErrors.check(result.errorCode(), result.errorMessage());
                     found.put(
                             resource,

@@ -17,9 +17,12 @@ import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestPartiti
 import io.moldau.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
 import io.moldau.protocol.message.OffsetDeleteResponse;
 import io.moldau.protocol.message.OffsetFetchRequest;
+import io.moldau.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.moldau.protocol.message.OffsetFetchResponse;
+import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import io.moldau.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartition;
 import io.moldau.protocol.transport.client.CoordinatorClient.Kind;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +37,12 @@ final class ClusterGroups implements GroupAdmin {
 
     /** Later versions name many groups at once, in other fields. */
     private static final int LAST_FETCH_OF_ONE = 7;
+
+    /** Later versions name topics by id. */
+    private static final int LAST_FETCH_BY_NAME = 9;
+
+    /** Bounds the size of a response. */
+    private static final int GROUPS_PER_FETCH = 500;
 
     private final RequestRouter router;
 
@@ -71,6 +80,57 @@ final class ClusterGroups implements GroupAdmin {
     @Override
     public CompletableFuture<Map<TopicPartition, Long>> committed(String group) {
         return fetch(group, OffsetFetchResponsePartition::committedOffset);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Map<TopicPartition, Long>>> committedBy(Collection<GroupListing> groups) {
+        List<CompletableFuture<Map<String, Map<TopicPartition, Long>>>> requests = new ArrayList<>();
+        groups.stream()
+                .collect(Collectors.groupingBy(GroupListing::coordinator))
+                .forEach((broker, own) -> {
+                    for (int from = 0; from < own.size(); from += GROUPS_PER_FETCH) {
+                        List<GroupListing> some = own.subList(from, Math.min(own.size(), from + GROUPS_PER_FETCH));
+                        // A coordinator may have moved since the listing; the lookup of a single group follows it.
+                        requests.add(fetchTogether(broker, some)
+                                .exceptionallyCompose(failure -> GroupAdmin.super.committedBy(some)));
+                    }
+                });
+        return Futures.union(requests);
+    }
+
+    private CompletableFuture<Map<String, Map<TopicPartition, Long>>> fetchTogether(
+            int broker, List<GroupListing> groups) {
+        OffsetFetchRequest request = OffsetFetchRequest.builder()
+                .groups(groups.stream()
+                        .map(listed -> OffsetFetchRequestGroup.builder()
+                                .groupId(listed.group())
+                                .topics(null)
+                                .build())
+                        .toList())
+                .build();
+        return router.sendToBroker(
+                broker,
+                request,
+                LAST_FETCH_BY_NAME,
+                OffsetFetchResponse.class,
+                answer -> answer.groups().stream()
+                        .filter(group -> !ErrorCode.of(group.errorCode()).isDenial())
+                        .collect(Collectors.toMap(OffsetFetchResponseGroup::groupId, ClusterGroups::offsets)));
+    }
+
+    private static Map<TopicPartition, Long> offsets(OffsetFetchResponseGroup group) {
+        ResponseErrors.check(group.errorCode());
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        group.topics()
+                .forEach(topic -> topic.partitions().forEach(partition -> {
+                    ResponseErrors.check(partition.errorCode());
+                    if (partition.committedOffset() >= 0) {
+                        offsets.put(
+                                new TopicPartition(topic.name(), partition.partitionIndex()),
+                                partition.committedOffset());
+                    }
+                }));
+        return offsets;
     }
 
     @Override

@@ -20,6 +20,15 @@ public interface ConfigAdmin {
     CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describe(
             Collection<ConfigResource> resources, Set<String> keys);
 
+    /** Like {@link #describe(Collection, Set)}, but a resource whose settings ACLs hide is absent as well. */
+    default CompletableFuture<Map<ConfigResource, List<ConfigValue>>> describePermitted(
+            Collection<ConfigResource> resources, Set<String> keys) {
+        return Futures.union(resources.stream()
+                .map(resource -> Futures.ifPermitted(describe(List.of(resource), keys))
+                        .thenApply(found -> found.orElse(Map.of())))
+                .toList());
+    }
+
     /** The values in force for one resource, in the cluster's order. Fails if the topic does not exist. */
     default CompletableFuture<List<ConfigValue>> describe(ConfigResource resource) {
         return describe(List.of(resource), Set.of()).thenApply(found -> {

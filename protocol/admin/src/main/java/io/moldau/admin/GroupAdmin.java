@@ -25,6 +25,15 @@ public interface GroupAdmin {
     /** The committed offset of the group in each partition that has one; empty for an unknown group. */
     CompletableFuture<Map<TopicPartition, Long>> committed(String group);
 
+    /** The committed offsets of many groups, by name. A group whose offsets ACLs hide is absent. */
+    default CompletableFuture<Map<String, Map<TopicPartition, Long>>> committedBy(Collection<GroupListing> groups) {
+        return Futures.union(groups.stream()
+                .map(listed -> Futures.ifPermitted(committed(listed.group()))
+                        .thenApply(found -> found.map(offsets -> Map.of(listed.group(), offsets))
+                                .orElse(Map.of())))
+                .toList());
+    }
+
     /** The leader epoch that the group has committed with its offset, in each partition that has one. */
     default CompletableFuture<Map<TopicPartition, Integer>> committedLeaderEpochs(String group) {
         return CompletableFuture.completedFuture(Map.of());

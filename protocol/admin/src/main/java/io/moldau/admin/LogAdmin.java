@@ -26,7 +26,10 @@ public interface LogAdmin {
     /** The offset of the first record with this timestamp or a later one; a log without such a record is absent. */
     CompletableFuture<Map<TopicPartition, Long>> offsetsAt(Collection<TopicPartition> partitions, long timestampMs);
 
-    /** The timestamp in ms of the first record at or after each offset; a log without such a record is absent. */
+    /**
+     * The timestamp in ms of the first record at or after each offset. A log without such a record is absent, and so is
+     * one that this client may not read.
+     */
     CompletableFuture<Map<TopicPartition, Long>> timestampsAt(Map<TopicPartition, Long> offsets);
 
     /**

@@ -72,6 +72,9 @@ final class TimestampLookup {
             if (data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                 return OptionalLong.empty(); // deleted since the offset was looked up
             }
+            if (ErrorCode.of(data.errorCode()).isDenial()) {
+                return OptionalLong.empty();
+            }
             ResponseErrors.check(data.errorCode());
             return data.records() instanceof MemoryRecords records
                     ? timestampIn(records, offset)

@@ -183,6 +183,15 @@ public enum ErrorCode {
         return retry == Retry.MAY_HELP;
     }
 
+    /** Whether ACLs have refused the request. */
+    public boolean isDenial() {
+        return this == TOPIC_AUTHORIZATION_FAILED
+                || this == GROUP_AUTHORIZATION_FAILED
+                || this == CLUSTER_AUTHORIZATION_FAILED
+                || this == TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+                || this == DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+    }
+
     /** The general message, for errors without a more specific one. */
     public String message() {
         return message;
