@@ -197,6 +197,7 @@ class ReleasedJsonIT {
 
     private void groups() throws Exception {
         command("group list");
+        command("topic list", "--details");
         command("group describe", "reading");
         command("group reset", "billing", "--to", "beginning");
         commandUntil("\"checkpoint_time\":\"", "coordinator describe");
@@ -241,6 +242,13 @@ class ReleasedJsonIT {
         for (String name : "cluster brokers log-dirs topics partitions offsets groups schema lag".split(" ", -1)) {
             route("/api/v1/" + name);
         }
+        for (String name : List.of("transactions", "acls", "quotas", "session")) {
+            route("/api/v1/" + name);
+        }
+        route("/api/v1/topics?details=true");
+        route("/api/v1/topics/{topic}/groups", "orders");
+        route("/api/v1/brokers/{id}", "1");
+        searchAndJobs();
         route("/api/v1");
         listedRoutes.addAll(MAPPER.readTree(get("/api/v1", ROW)).findValuesAsText("path"));
         route("/api/v1/brokers/{id}/config", "1");
@@ -259,12 +267,45 @@ class ReleasedJsonIT {
         route("/health/live");
         operator.run("topic create", "gone");
         commandUntil("-stray", "log strays");
+        route("/api/v1/strays");
         fields.add("/health/ready", get("/health/ready", "alarms"));
         routes.add("/health/ready");
         for (var page : Map.of("/metrics", "# TYPE", "/", "<html").entrySet()) {
             get(page.getKey(), page.getValue());
             routes.add(page.getKey());
         }
+    }
+
+    private void searchAndJobs() throws Exception {
+        String started = send("POST", "/api/v1/topics/orders/search", "{\"pattern\":\"order\"}");
+        fields.add("/api/v1/topics/{topic}/search", started);
+        String search =
+                "/api/v1/searches/" + MAPPER.readTree(started).path("job").asText();
+        fields.add("/api/v1/searches/{job}", get(search, "\"records\":[{"));
+        fields.add("DELETE /api/v1/searches/{job}", send("DELETE", search, ""));
+        String jobs = get("/api/v1/jobs?all=true", "scan");
+        fields.add("/api/v1/jobs", jobs);
+        routes.addAll(List.of("/api/v1/topics/{topic}/search", "/api/v1/searches/{job}", "/api/v1/jobs"));
+        for (JsonNode job : MAPPER.readTree(jobs)) {
+            route("/api/v1/jobs/{id}", job.path("job_id").asText());
+        }
+    }
+
+    private String send(String method, String target, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + httpPort + target))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .header("Content-Type", "application/json")
+                .header(
+                        "Moldau-CSRF",
+                        MAPPER.readTree(get("/api/v1/session", ROW))
+                                .path("csrf")
+                                .asText())
+                .build();
+        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        assertThat(response.statusCode())
+                .as("%s answers %s", target, response.body())
+                .isEqualTo(200);
+        return response.body();
     }
 
     private void measurements() throws Exception {

@@ -2,7 +2,6 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.config.HostPort;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ScanRequest;
@@ -11,6 +10,7 @@ import io.moldau.protocol.message.ScanResponse;
 import io.moldau.protocol.message.ScanResponse.ScanResult;
 import io.moldau.protocol.record.LogRecord;
 import io.moldau.protocol.record.MatchedRecords;
+import io.moldau.protocol.record.ScanOption;
 import io.moldau.protocol.transport.ConnectionOptions;
 import io.moldau.protocol.transport.client.Backoff;
 import io.moldau.protocol.transport.client.BrokerClient;

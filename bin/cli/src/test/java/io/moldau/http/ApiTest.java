@@ -29,7 +29,7 @@ class ApiTest {
 
     private final FakeAdmin admin = new FakeAdmin().topic("orders", 2).topic("__internal", 1);
     private final InstantSource clock = () -> Instant.ofEpochMilli(50_000);
-    private final Api api = new Api(new Messages(visitor -> new FakeTopic(2), clock), clock);
+    private final Api api = new Api(new Messages(visitor -> new FakeTopic(2), clock), new Searches(clock), clock);
     private final Visitor visitor = new FakeVisitor(admin);
 
     private String get(String target) {
@@ -112,7 +112,8 @@ class ApiTest {
 
         for (String target : new String[] {"/groups", "/lag"}) {
             assertThat(get(target)).startsWith("[{\"group\":\"billing\"");
-            assertThat(api.get(Query.parse("/api/v1" + target).from(visitor)).missing()).containsExactly(2);
+            assertThat(api.get(Query.parse("/api/v1" + target).from(visitor)).missing())
+                    .containsExactly(2);
         }
     }
 
@@ -138,8 +139,9 @@ class ApiTest {
 
     @Test
     void everythingElseIsRefusedWithAReason() {
-        for (String target :
-                new String[] {"/x", "/topics/orders/x", "/topics/orders/messages/x", "/x/y", "/brokers/1"}) {
+        for (String target : new String[] {
+            "/x", "/topics/orders/x", "/topics/orders/messages/x", "/x/y", "/brokers/x", "/topics/orders/search"
+        }) {
             assertThatThrownBy(() -> get(target)).as(target).isInstanceOf(HttpException.class);
         }
         assertThatThrownBy(() -> get("/brokers/9/config")).hasMessageContaining("no live broker 9");

@@ -88,7 +88,8 @@ public final class BrokerHttp implements AutoCloseable {
         Resource messages = config.showsMessages()
                 ? new Messages(visitor -> ConsumerReader.open(visitor.clientProperties()), clock)
                 : Messages::refuse;
-        Resource api = history.before(new Api(messages, clock));
+        Resource searches = config.showsMessages() ? new Searches(clock) : Messages::refuse;
+        Resource api = history.before(new Api(messages, searches, clock));
         this.port = HttpPort.open(
                 address,
                 new HostCheck(() -> names),
@@ -131,6 +132,8 @@ public final class BrokerHttp implements AutoCloseable {
                 new Route(List.of("health"), true, 0, health),
                 new Route(List.of("metrics"), true, 1, metrics),
                 new Route(Api.MESSAGES_PATH, false, MESSAGES_THREADS, api),
+                new Route(Searches.START_PATH, false, 1, api).allowing("POST"),
+                new Route(Searches.PATH, false, MESSAGES_THREADS, api).allowing("DELETE"),
                 new Route(Api.QUERY_PATH, false, 1, sql),
                 new Route(Api.PATH, false, API_THREADS, api),
                 new Route(List.of(), false, 0, new ConsoleFiles())));

@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param versions of Moldau, by broker; Kafka's brokers have none
  * @param features the levels in force, by name
+ * @param minimumsKnown false if ACLs hide the min.insync.replicas of a topic; {@code health} then assumes 1 for it
  */
 public record ClusterReport(
         ClusterDescription cluster,
         PartitionHealth health,
         SortedMap<Integer, String> versions,
-        SortedMap<String, Integer> features) {
+        SortedMap<String, Integer> features,
+        boolean minimumsKnown) {
 
     /** A report of a cluster without features. */
     public ClusterReport(ClusterDescription cluster, PartitionHealth health, SortedMap<Integer, String> versions) {
-        this(cluster, health, versions, new TreeMap<>());
+        this(cluster, health, versions, new TreeMap<>(), true);
     }
 
     /** Asks for the current state. */
@@ -47,19 +49,25 @@ public record ClusterReport(
         asked.forEach((id, answer) -> answer.join().ifPresent(version -> versions.put(id, version)));
         SortedMap<String, Integer> features = new TreeMap<>();
         Futures.await(admin.features().offers()).forEach(offer -> features.put(offer.name(), offer.level()));
+        Optional<Map<String, Integer>> minimums =
+                Futures.await(Futures.ifPermitted(admin.configs().minInSyncReplicas(names)));
         return new ClusterReport(
                 cluster,
-                PartitionHealth.of(
-                        cluster.topics(), Futures.await(admin.configs().minInSyncReplicas(names))),
+                PartitionHealth.of(cluster.topics(), minimums.orElse(Map.of())),
                 versions,
-                features);
+                features,
+                minimums.isPresent());
     }
 
     /** One row for each live broker. */
     public Listing brokers() {
+        return brokers(cluster, cluster.brokers());
+    }
+
+    static Listing brokers(ClusterDescription cluster, List<BrokerDescription> brokers) {
         return Listing.of(
                         BrokerRow.VIEW,
-                        cluster.brokers().stream().map(this::row),
+                        brokers.stream().map(broker -> row(cluster, broker)),
                         "broker",
                         "address",
                         "rack",
@@ -68,15 +76,15 @@ public record ClusterReport(
                 .orElse("rack", "-");
     }
 
-    private BrokerRow row(BrokerDescription broker) {
+    private static BrokerRow row(ClusterDescription cluster, BrokerDescription broker) {
         return new BrokerRow(
                 broker.id(),
                 broker.host() + ":" + broker.port(),
                 broker.rack(),
                 true,
                 broker.id() == cluster.controller(),
-                count(partition -> partition.leader() == broker.id()),
-                count(partition -> partition.replicas().contains(broker.id())));
+                count(cluster, partition -> partition.leader() == broker.id()),
+                count(cluster, partition -> partition.replicas().contains(broker.id())));
     }
 
     /** One row for each broker that did not answer. */
@@ -86,7 +94,7 @@ public record ClusterReport(
         return missing;
     }
 
-    private long count(Predicate<PartitionDescription> wanted) {
+    private static long count(ClusterDescription cluster, Predicate<PartitionDescription> wanted) {
         return cluster.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(wanted)
@@ -102,7 +110,7 @@ public record ClusterReport(
         document.put("partitions", health.partitions());
         document.put("under_replicated", health.underReplicated());
         document.put("offline", health.offline());
-        document.put("below_min_in_sync", health.belowMinInSync());
+        document.put("below_min_in_sync", minimumsKnown ? health.belowMinInSync() : null);
         document.put("versions", versions);
         document.put("features", features);
         return document;

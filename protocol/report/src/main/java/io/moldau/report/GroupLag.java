@@ -8,24 +8,62 @@ import io.moldau.admin.PartialResult;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The lag of a group in the partitions in which it has committed offsets. */
-public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
+/**
+ * The lag of a group in the partitions in which it has committed offsets.
+ *
+ * @param hidden whether ACLs hide its offsets; it then has no partitions
+ */
+public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolean hidden) {
 
     /** The maximum number of concurrent lookups. */
     private static final int MAX_CONCURRENT_LOOKUPS = 100;
 
+    /** The lag of a group whose offsets are known. */
+    public GroupLag(GroupListing group, List<PartitionLag> partitions) {
+        this(group, partitions, false);
+    }
+
     /** Asks for the lag of several groups, as of {@code now}; cheaper than one lookup per group. */
     public static PartialResult<List<GroupLag>> of(Admin admin, PartialResult<List<GroupListing>> groups, Instant now) {
-        LogAdmin logs = admin.logs();
-        List<Map<TopicPartition, Long>> committed =
-                forEach(groups.found(), group -> admin.groups().committed(group.group()));
+        return of(admin.logs(), groups, Futures.await(admin.groups().committedBy(groups.found())), now);
+    }
+
+    /** Asks for the groups that have committed offsets in a topic, each with its lag in that topic alone. */
+    public static PartialResult<List<GroupLag>> inTopic(Admin admin, String topic, Instant now) {
+        PartialResult<List<GroupListing>> groups = Futures.await(admin.groups().list());
+        Map<String, Map<TopicPartition, Long>> inTopic = new HashMap<>();
+        Futures.await(admin.groups().committedBy(groups.found()))
+                .forEach((group, offsets) -> offsets.forEach((partition, offset) -> {
+                    if (partition.topic().equals(topic)) {
+                        inTopic.computeIfAbsent(group, any -> new TreeMap<>()).put(partition, offset);
+                    }
+                }));
+        return of(
+                admin.logs(),
+                groups.map(all -> all.stream()
+                        .filter(each -> inTopic.containsKey(each.group()))
+                        .toList()),
+                inTopic,
+                now);
+    }
+
+    private static PartialResult<List<GroupLag>> of(
+            LogAdmin logs,
+            PartialResult<List<GroupListing>> groups,
+            Map<String, Map<TopicPartition, Long>> byGroup,
+            Instant now) {
+        List<Map<TopicPartition, Long>> committed = groups.found().stream()
+                .map(each -> byGroup.getOrDefault(each.group(), Map.of()))
+                .toList();
         Set<TopicPartition> partitions = new TreeSet<>();
         committed.forEach(offsets -> partitions.addAll(offsets.keySet()));
         // One lookup for all groups: a leader that hangs causes only one wait.
@@ -34,7 +72,8 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
                     forEach(committed, offsets -> PartitionLag.of(logs, range, offsets.keySet(), offsets, now));
             List<GroupLag> joined = new ArrayList<>(listings.size());
             for (int i = 0; i < listings.size(); i++) {
-                joined.add(new GroupLag(listings.get(i), lags.get(i)));
+                GroupListing group = listings.get(i);
+                joined.add(new GroupLag(group, lags.get(i), !byGroup.containsKey(group.group())));
             }
             return joined;
         });
@@ -58,8 +97,8 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
             listing.row(
                     lag.group().group(),
                     lag.group().state(),
-                    lag.partitions().size(),
-                    PartitionLag.sum(lag.partitions()),
+                    lag.hidden() ? null : lag.partitions().size(),
+                    lag.hidden() ? null : PartitionLag.sum(lag.partitions()),
                     PartitionLag.maxSeconds(lag.partitions()).orElse(null),
                     GroupReport.type(lag.group()));
         }

@@ -25,11 +25,11 @@ public record JobId(String text, String kind, int broker) {
         return new JobId(text, parts.group(1), Integer.parseInt(parts.group(2)));
     }
 
-    /** The job's rows by relation. Throws a {@link RefusalException} if there is no such job. */
+    /** The job's rows by relation. Throws a {@link NotFoundException} if there is no such job. */
     public Map<String, List<Map<String, @Nullable Object>>> describe(Admin admin) {
         var relations = Futures.await(admin.jobs().describe(broker, text));
         if (relations.isEmpty()) {
-            throw new RefusalException("there is no job " + text + "; moldau job list --all shows the recent ones");
+            throw new NotFoundException("there is no job " + text + "; moldau job list --all shows the recent ones");
         }
         return relations;
     }

@@ -11,6 +11,7 @@ import io.moldau.protocol.relations.TopicRow;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,32 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
      * @throws NotFoundException if the topic does not exist
      */
     public static TopicReport of(Admin admin, String name, boolean allConfig) {
+        return of(
+                TopicFinder.find(admin, name),
+                Futures.await(admin.configs().describe(ConfigResource.topic(name))),
+                allConfig);
+    }
+
+    /**
+     * Asks for the {@link #document} of a topic with the settings that it overrides, which are null if ACLs hide them.
+     *
+     * @throws NotFoundException if the topic does not exist
+     */
+    public static Map<String, @Nullable Object> permittedDocument(Admin admin, String name) {
         TopicDescription topic = TopicFinder.find(admin, name);
+        Optional<List<ConfigValue>> values =
+                Futures.await(Futures.ifPermitted(admin.configs().describe(ConfigResource.topic(name))));
+        Map<String, @Nullable Object> document =
+                of(topic, values.orElse(List.of()), false).document();
+        if (values.isEmpty()) {
+            document.put("config", null);
+        }
+        return document;
+    }
+
+    private static TopicReport of(TopicDescription topic, List<ConfigValue> values, boolean allConfig) {
         Map<String, @Nullable String> config = new LinkedHashMap<>();
-        for (ConfigValue value : Futures.await(admin.configs().describe(ConfigResource.topic(name)))) {
+        for (ConfigValue value : values) {
             if (allConfig || value.isSetByTopic()) {
                 config.put(value.name(), value.value());
             }

@@ -5,10 +5,8 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
-import io.moldau.protocol.security.acl.AclBinding;
-import io.moldau.protocol.security.acl.AclEntry;
 import io.moldau.protocol.security.acl.PatternType;
-import io.moldau.report.Listing;
+import io.moldau.report.AclReport;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,22 +34,7 @@ public final class AclList extends AdminCommand {
     protected void run(Admin admin, Console console) {
 
         List<String> principals = users.stream().map(AclText::principal).toList();
-        Listing listing = new Listing("resource", "name", "pattern", "principal", "host", "operation", "permission");
-        for (AclBinding acl : resources.list(admin.acls(), PatternType.MATCH)) {
-            AclEntry entry = acl.entry();
-            if (users.isEmpty()
-                    || principals.contains(entry.principal())
-                    || entry.principal().equals(AclEntry.ANY_PRINCIPAL)) {
-                listing.row(
-                        acl.pattern().type().title(),
-                        acl.pattern().name(),
-                        acl.pattern().patternType().title(),
-                        entry.principal(),
-                        entry.host(),
-                        entry.operation().title(),
-                        entry.permission().title());
-            }
-        }
-        listing.print(format.format(), console.out());
+        AclReport.list(resources.list(admin.acls(), PatternType.MATCH), principals)
+                .print(format.format(), console.out());
     }
 }

@@ -1,14 +1,13 @@
 package io.moldau.cli.acl;
 
 import io.moldau.admin.AclAdmin;
-import io.moldau.admin.Futures;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.security.acl.AclBinding;
 import io.moldau.protocol.security.acl.AclFilter;
 import io.moldau.protocol.security.acl.PatternType;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import io.moldau.protocol.security.acl.ResourceType;
-import java.util.Comparator;
+import io.moldau.report.AclReport;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -77,14 +76,7 @@ public final class ResourceOptions {
 
     /** The ACLs of the named resources, or all ACLs if none is named; each once, sorted. */
     public List<AclBinding> list(AclAdmin acls, PatternType patternType) {
-        List<AclFilter> filters =
-                patterns(patternType).stream().map(AclFilter::of).toList();
-        return (filters.isEmpty() ? List.of(AclFilter.ALL) : filters)
-                .stream()
-                        .flatMap(filter -> Futures.await(acls.list(filter)).stream())
-                        .distinct()
-                        .sorted(Comparator.comparing(AclBinding::pattern)
-                                .thenComparing(acl -> acl.entry().toString()))
-                        .toList();
+        return AclReport.find(
+                acls, patterns(patternType).stream().map(AclFilter::of).toList());
     }
 }

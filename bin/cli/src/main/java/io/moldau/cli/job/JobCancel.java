@@ -10,6 +10,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.JobId;
+import io.moldau.report.JobReport;
 import io.moldau.report.placement.Throttle;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ public final class JobCancel extends AdminCommand {
         Map<String, @Nullable Object> row =
                 id.describe(admin).getOrDefault("jobs", List.of()).get(0);
         TopicPartition partition = Futures.await(admin.partitions().reassignments()).keySet().stream()
-                .filter(moving -> JobTables.isRunning(row) && moving.toString().equals(row.get("description")))
+                .filter(moving -> JobReport.isRunning(row) && moving.toString().equals(row.get("description")))
                 .findAny()
                 .orElseThrow(() -> new ApiException(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, "it has already ended"));
         ApiException refusal =

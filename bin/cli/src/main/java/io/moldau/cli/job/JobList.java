@@ -1,12 +1,12 @@
 package io.moldau.cli.job;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Futures;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.report.Format;
+import io.moldau.report.JobReport;
 import io.moldau.report.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,10 +32,8 @@ public final class JobList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        var jobs = Futures.await(admin.jobs().list());
-        var shown = jobs.found().stream()
-                .filter(job -> all || JobTables.isRunning(job))
-                .toList();
+        var jobs = JobReport.list(admin, all);
+        var shown = jobs.found();
         if (format.format() == Format.JSON) {
             Json.print(shown, console.out());
         } else if (shown.isEmpty()) {
@@ -43,7 +41,7 @@ public final class JobList extends AdminCommand {
                     .println(
                             all ? "No broker reports a job." : "No job is running; --all shows those that have ended.");
         } else {
-            JobTables.jobs(shown).print(Format.TEXT, console.out());
+            JobReport.jobs(shown).print(Format.TEXT, console.out());
         }
         jobs.checkComplete();
     }

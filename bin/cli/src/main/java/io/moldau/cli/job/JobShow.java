@@ -7,6 +7,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.report.Format;
 import io.moldau.report.JobId;
+import io.moldau.report.JobReport;
 import io.moldau.report.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -36,9 +37,9 @@ public final class JobShow extends AdminCommand {
         }
         var jobs = relations.getOrDefault("jobs", List.of());
         var tasks = relations.getOrDefault("tasks", List.of());
-        JobTables.jobs(jobs).print(Format.TEXT, console.out());
+        JobReport.jobs(jobs).print(Format.TEXT, console.out());
         console.out().println();
-        JobTables.attempts(tasks, relations.getOrDefault("attempts", List.of())).print(Format.TEXT, console.out());
+        JobReport.attempts(tasks, relations.getOrDefault("attempts", List.of())).print(Format.TEXT, console.out());
         if (jobs.get(0).get("tasks") instanceof Long count && count > tasks.size()) {
             console.out().println("and " + (count - tasks.size()) + " more tasks");
         }

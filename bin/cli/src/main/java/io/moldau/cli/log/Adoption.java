@@ -9,6 +9,7 @@ import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.report.LogInventory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 record Adoption(String name, StoredLog log, TopicPartition target) {
 
     /** Whether an earlier command has finished it: only an adoption that is under way leaves no replica in sync. */
-    boolean isDone(Inventory inventory) {
+    boolean isDone(LogInventory inventory) {
         return !log.isStray()
                 && inventory
                         .partition(target)

@@ -9,6 +9,7 @@ import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.LogInventory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,11 +28,11 @@ final class AdoptionPlan {
 
     private static final int MAX_NAMED_GROUPS = 10;
 
-    private final Inventory inventory;
+    private final LogInventory inventory;
     private final List<Adoption> adoptions;
 
     /** @throws Failure if one of them is impossible */
-    AdoptionPlan(Inventory inventory, List<Adoption> adoptions) {
+    AdoptionPlan(LogInventory inventory, List<Adoption> adoptions) {
         this.inventory = inventory;
         this.adoptions = adoptions;
         Map<TopicPartition, String> names = new HashMap<>();

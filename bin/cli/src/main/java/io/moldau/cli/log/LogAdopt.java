@@ -17,6 +17,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.LogInventory;
 import io.moldau.report.Pause;
 import io.moldau.report.Untrusted;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class LogAdopt extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        Inventory inventory = inventory(admin);
+        LogInventory inventory = inventory(admin);
         List<Adoption> adoptions = new ArrayList<>();
         for (Adoption adoption : adoptions(inventory)) {
             if (adoption.isDone(inventory)) {
@@ -101,10 +102,10 @@ public final class LogAdopt extends AdminCommand {
     }
 
     /** The strays, with the present logs of every partition that their names may stand for. */
-    private Inventory inventory(Admin admin) {
+    private LogInventory inventory(Admin admin) {
         Set<TopicPartition> partitions = new TreeSet<>();
         choice.names().forEach(name -> partitions.add(target(StrayChoice.partitionOf(name))));
-        Inventory inventory = Inventory.take(admin, partitions);
+        LogInventory inventory = LogInventory.take(admin, partitions);
         boolean more = false;
         for (TopicDescription known : inventory.cluster().topics()) {
             for (String name : choice.names()) {
@@ -114,10 +115,10 @@ public final class LogAdopt extends AdminCommand {
                 }
             }
         }
-        return more ? Inventory.take(admin, partitions) : inventory;
+        return more ? LogInventory.take(admin, partitions) : inventory;
     }
 
-    private List<Adoption> adoptions(Inventory inventory) {
+    private List<Adoption> adoptions(LogInventory inventory) {
         List<Adoption> adoptions = new ArrayList<>();
         for (String name : choice.names()) {
             StoredLog log = choice.find(inventory, name, renamed -> true);

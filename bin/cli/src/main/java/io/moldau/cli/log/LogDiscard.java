@@ -9,6 +9,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.LogInventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public final class LogDiscard extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        Inventory inventory = Inventory.take(
+        LogInventory inventory = LogInventory.take(
                 admin, choice.names().stream().map(StrayChoice::partitionOf).toList());
         // Only present names count: an earlier one must not lead to a log that the operator has not seen listed.
         List<StoredLog> strays = choice.names().stream()
@@ -55,7 +56,7 @@ public final class LogDiscard extends AdminCommand {
         }
     }
 
-    private static List<String> plan(Inventory inventory, StoredLog stray, List<StoredLog> discarded) {
+    private static List<String> plan(LogInventory inventory, StoredLog stray, List<StoredLog> discarded) {
         List<String> lines = new ArrayList<>();
         lines.add("Delete " + LogText.place(stray) + ": " + LogText.content(stray));
         TopicPartition id = stray.partition();

@@ -2,7 +2,6 @@ package io.moldau.cli.log;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.StoredLog;
-import io.moldau.broker.log.recovery.LogSummary;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
@@ -10,7 +9,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.protocol.wire.Uuid;
 import io.moldau.report.Format;
-import io.moldau.report.Listing;
+import io.moldau.report.LogInventory;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,13 +37,13 @@ public final class LogStrays extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        Inventory inventory = Inventory.take(admin, List.of());
+        LogInventory inventory = LogInventory.take(admin, List.of());
         List<StoredLog> strays = inventory.strays().stream()
                 .filter(log ->
                         topics.isEmpty() || topics.contains(log.partition().topic()))
                 .toList();
         if (format.format() == Format.JSON) {
-            listing(inventory, strays).print(Format.JSON, console.out());
+            inventory.list(strays).print(Format.JSON, console.out());
         } else {
             strays.forEach(stray -> LogText.print(lines(inventory, stray), console));
         }
@@ -61,10 +60,10 @@ public final class LogStrays extends AdminCommand {
     }
 
     /** A block for each stray: names, ids and reasons are too long for the columns of a table. */
-    private static List<String> lines(Inventory inventory, StoredLog stray) {
+    private static List<String> lines(LogInventory inventory, StoredLog stray) {
         Boolean current = inventory.hasIdOf(stray.partition().topic(), stray);
         String id = stray.topicId().equals(Uuid.ZERO) ? "no topic id" : "topic id " + stray.topicId();
-        String time = LogText.time(stray.setAsideMs());
+        String time = LogInventory.time(stray.setAsideMs());
         return List.of(
                 stray.directory(),
                 "  where  broker " + stray.broker() + ", " + stray.logDir(),
@@ -72,43 +71,5 @@ public final class LogStrays extends AdminCommand {
                         + (current == null ? "" : current ? " (the current one)" : " (not the current one)"),
                 "  has    " + LogText.content(stray),
                 "  why    " + stray.reason() + (time == null ? "" : "; set aside at " + time));
-    }
-
-    private static Listing listing(Inventory inventory, List<StoredLog> strays) {
-        Listing listing = new Listing(
-                "broker",
-                "log_dir",
-                "directory",
-                "topic",
-                "partition",
-                "topic_id",
-                "current_topic_id",
-                "start_offset",
-                "end_offset",
-                "leader_epoch",
-                "bytes",
-                "last_record",
-                "in_place",
-                "set_aside",
-                "reason");
-        for (StoredLog log : strays) {
-            listing.row(
-                    log.broker(),
-                    log.logDir(),
-                    log.directory(),
-                    log.partition().topic(),
-                    log.partition().partition(),
-                    log.topicId().equals(Uuid.ZERO) ? null : log.topicId().toString(),
-                    inventory.hasIdOf(log.partition().topic(), log),
-                    log.startOffset(),
-                    log.endOffset(),
-                    log.highestEpoch(),
-                    log.bytes(),
-                    LogText.time(log.lastTimestampMs()),
-                    !LogSummary.isStray(log.directory()),
-                    LogText.time(log.setAsideMs()),
-                    log.reason());
-        }
-        return listing;
     }
 }

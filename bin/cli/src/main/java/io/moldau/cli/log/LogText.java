@@ -2,12 +2,10 @@ package io.moldau.cli.log;
 
 import io.moldau.admin.StoredLog;
 import io.moldau.cli.common.Console;
+import io.moldau.report.LogInventory;
 import io.moldau.report.Quantity;
 import io.moldau.report.Untrusted;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Logs in the words of a plan. */
 final class LogText {
@@ -19,7 +17,7 @@ final class LogText {
         if (log.isEmpty()) {
             return "no records, at offset " + log.endOffset();
         }
-        String time = time(log.lastTimestampMs());
+        String time = LogInventory.time(log.lastTimestampMs());
         return "offsets %d to %d, %s%s"
                 .formatted(
                         log.startOffset(),
@@ -31,13 +29,6 @@ final class LogText {
     /** Such as "orders-0 on broker 2". */
     static String place(StoredLog log) {
         return log.directory() + " on broker " + log.broker();
-    }
-
-    /** A time to the second; null for a negative one. */
-    static @Nullable String time(long ms) {
-        return ms < 0
-                ? null
-                : Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Prints lines with text from brokers and clients. */

@@ -4,6 +4,7 @@ import io.moldau.admin.StoredLog;
 import io.moldau.broker.log.recovery.LogSummary;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.LogInventory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -51,7 +52,7 @@ final class StrayChoice {
      * @param renamed the logs that count under the name which they had when an earlier command chose them
      * @throws Failure unless there is exactly one
      */
-    StoredLog find(Inventory inventory, String name, Predicate<StoredLog> renamed) {
+    StoredLog find(LogInventory inventory, String name, Predicate<StoredLog> renamed) {
         List<StoredLog> found = inventory.logs().stream()
                 .filter(log -> broker == null || log.broker() == broker)
                 .filter(log -> logDir == null || Path.of(log.logDir()).equals(Path.of(logDir)))
@@ -77,7 +78,7 @@ final class StrayChoice {
                 .orElse(found.get(0));
     }
 
-    private Failure missing(Inventory inventory, String name) {
+    private Failure missing(LogInventory inventory, String name) {
         StringBuilder text = new StringBuilder("there is no stray " + name)
                 .append(broker == null ? "" : " on broker " + broker)
                 .append(logDir == null ? "" : " in " + logDir)

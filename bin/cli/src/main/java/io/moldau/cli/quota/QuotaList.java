@@ -1,21 +1,16 @@
 package io.moldau.cli.quota;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Futures;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.config.QuotaEntity;
 import io.moldau.protocol.security.Principal;
-import io.moldau.report.Listing;
+import io.moldau.report.QuotaReport;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,8 +46,6 @@ public final class QuotaList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        SortedMap<QuotaEntity, SortedMap<String, Double>> quotas =
-                Futures.await(admin.quotas().describe());
         List<QuotaEntity> precedence = new ArrayList<>();
         if (user != null || client != null) {
             precedence.addAll(QuotaEntity.client(
@@ -63,28 +56,6 @@ public final class QuotaList extends AdminCommand {
         if (ip != null) {
             precedence.addAll(QuotaEntity.address(ip).precedence());
         }
-        Listing listing = new Listing("user", "client_id", "ip", "quota", "limit");
-        Set<String> decided = new HashSet<>();
-        for (QuotaEntity entity : precedence.isEmpty() ? quotas.keySet() : precedence) {
-            quotas.getOrDefault(entity, new TreeMap<>()).forEach((key, limit) -> {
-                if (precedence.isEmpty() || decided.add(key)) {
-                    listing.row(shown(entity.user()), shown(entity.clientId()), shown(entity.ip()), key, number(limit));
-                }
-            });
-        }
-        listing.print(format.format(), console.out());
-    }
-
-    private static @Nullable String shown(@Nullable String name) {
-        return QuotaEntity.DEFAULT.equals(name) ? "<default>" : name;
-    }
-
-    /** A whole limit prints without fraction and exponent. */
-    private static Number number(double limit) {
-        long whole = (long) limit;
-        if ((double) whole == limit) {
-            return whole;
-        }
-        return limit;
+        QuotaReport.list(admin, precedence).print(format.format(), console.out());
     }
 }

@@ -1,22 +1,19 @@
 package io.moldau.cli.records;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.TopicDescription;
-import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.cli.common.ClusterCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.ScanRequest;
-import io.moldau.protocol.message.ScanRequest.ScanPartition;
 import io.moldau.protocol.message.ScanResponse.ScanResult;
+import io.moldau.protocol.record.ScanOption;
 import io.moldau.report.Format;
-import io.moldau.report.Instants;
 import io.moldau.report.Json;
 import io.moldau.report.PartitionChoice;
-import io.moldau.report.TopicFinder;
-import java.time.DateTimeException;
+import io.moldau.report.records.ScanClient;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -34,9 +31,6 @@ import picocli.CommandLine.Parameters;
 
 /** The base of {@code topic grep} and {@code topic count}: the options that choose the records to scan. */
 abstract class ScanCommand extends ClusterCommand {
-    /** For a time or an end offset in a request. */
-    private static final long UNLIMITED = -1;
-
     @Parameters(index = "0", paramLabel = "<topic>", description = "The topic to scan")
     private String topic = "";
 
@@ -79,15 +73,16 @@ abstract class ScanCommand extends ClusterCommand {
     }
 
     /**
-     * Runs the scan; see {@link ScanClient#run}.
+     * Passes on the results, each partition in the order of its offsets, until they end or {@code wantsMore} returns
+     * false.
      *
      * @param pattern null selects every record
      * @return the number of matches in the results, by partition
      */
     final SortedMap<Integer, Long> scan(
             @Nullable String pattern, Set<ScanOption> options, Predicate<ScanResult> wantsMore) {
-        long sinceMs = timeMs(since);
-        long untilMs = timeMs(until);
+        long sinceMs = ScanClient.timeMs(since, Instant.now(), ZoneId.systemDefault());
+        long untilMs = ScanClient.timeMs(until, Instant.now(), ZoneId.systemDefault());
         if (until != null && sinceMs > untilMs) {
             throw new Failure("--since " + since + " is later than --until " + until);
         }
@@ -99,25 +94,35 @@ abstract class ScanCommand extends ClusterCommand {
             all.add(ScanOption.NO_SPECULATION);
         }
         ScanRequest.Builder request = ScanRequest.builder()
-                .topic(topic)
                 .pattern(pattern)
                 .options(ScanOption.encode(all))
                 .sinceMs(sinceMs)
                 .untilMs(untilMs);
         SortedMap<Integer, Long> counts = new TreeMap<>();
         try (Admin admin = connect()) {
-            TopicDescription found = TopicFinder.find(admin, topic);
-            new PartitionChoice(topic, only).of(found).forEach(each -> counts.put(each.partition(), 0L));
-            request.topicId(found.id())
-                    .partitions(counts.keySet().stream()
-                            .map(partition -> new ScanPartition(partition, fromOffset, UNLIMITED))
-                            .toList());
-            new ScanClient(admin, request.build(), console.err()).run(result -> {
-                counts.merge(result.partition(), result.matchCount(), Long::sum);
-                return wantsMore.test(result);
-            });
+            ScanClient scan = new ScanClient(admin, new PartitionChoice(topic, only), fromOffset, request);
+            scan.remaining().forEach(each -> counts.put(each.partition(), 0L));
+            while (!scan.hasEnded()) {
+                for (ScanResult result : scan.poll(admin)) {
+                    warnOfDeleted(result);
+                    counts.merge(result.partition(), result.matchCount(), Long::sum);
+                    if (!wantsMore.test(result)) {
+                        scan.stop(admin);
+                        break;
+                    }
+                }
+            }
         }
         return counts;
+    }
+
+    private void warnOfDeleted(ScanResult result) {
+        if (result.deletedOffsets() > 0) {
+            console.err()
+                    .println("moldau: offsets " + (result.nextOffset() - result.deletedOffsets()) + " to "
+                            + (result.nextOffset() - 1) + " of " + new TopicPartition(topic, result.partition())
+                            + " were deleted before the scan reached them");
+        }
     }
 
     final void printCount(long count) {
@@ -125,24 +130,6 @@ abstract class ScanCommand extends ClusterCommand {
             Json.print(Map.of("count", count), console.out());
         } else {
             console.out().println(count);
-        }
-    }
-
-    private static long timeMs(@Nullable String text) {
-        try {
-            return text == null
-                    ? UNLIMITED
-                    : Math.max(
-                            0,
-                            Instants.parse(text, Instant.now(), ZoneId.systemDefault())
-                                    .toEpochMilli());
-        } catch (DateTimeException | ArithmeticException e) {
-            String advice = Instants.explicitForm(String.valueOf(text))
-                    .map(time -> "; for that time write " + time)
-                    .orElse("");
-            throw new Failure(
-                    "'" + text + "' is neither how long ago, such as 2h, nor a time such as 2026-11-01T10:00" + advice,
-                    e);
         }
     }
 }

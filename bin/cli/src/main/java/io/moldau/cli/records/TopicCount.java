@@ -1,8 +1,8 @@
 package io.moldau.cli.records;
 
-import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
+import io.moldau.protocol.record.ScanOption;
 import io.moldau.report.Listing;
 import java.util.Map;
 import java.util.Set;

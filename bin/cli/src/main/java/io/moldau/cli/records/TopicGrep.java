@@ -1,11 +1,11 @@
 package io.moldau.cli.records;
 
-import io.moldau.broker.maintenance.scan.ScanOption;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.protocol.message.ScanResponse.ScanResult;
 import io.moldau.protocol.record.MatchedRecords;
+import io.moldau.protocol.record.ScanOption;
 import io.moldau.report.records.ConsumerReader;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,10 +2,13 @@ package io.moldau.cli.topic;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
+import io.moldau.admin.PartialResult;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
+import io.moldau.report.Listing;
+import io.moldau.report.TopicDetails;
 import io.moldau.report.TopicReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +21,9 @@ public final class TopicList extends AdminCommand {
     @Option(names = "--internal", description = "Include internal topics")
     private boolean internal;
 
+    @Option(names = "--details", description = "Add the size, the retention and the groups that have committed offsets")
+    private boolean details;
+
     @Mixin
     private FormatOption format = new FormatOption();
 
@@ -28,6 +34,10 @@ public final class TopicList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-        TopicReport.list(Futures.await(admin.topics()), internal).print(format.format(), console.out());
+        PartialResult<Listing> topics = details
+                ? TopicDetails.list(admin, internal, format.format())
+                : PartialResult.complete(TopicReport.list(Futures.await(admin.topics()), internal));
+        topics.found().print(format.format(), console.out());
+        topics.checkComplete();
     }
 }

@@ -1,17 +1,13 @@
 package io.moldau.cli.txn;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Futures;
 import io.moldau.admin.PartialResult;
-import io.moldau.admin.TransactionListing;
-import io.moldau.broker.inspect.snapshot.TransactionRow;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.report.Listing;
-import java.util.List;
-import java.util.stream.Stream;
+import io.moldau.report.TransactionReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,28 +29,8 @@ public final class TxnList extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-
-        PartialResult<List<TransactionListing>> transactions =
-                Futures.await(admin.transactions().list());
-        Stream<TransactionRow> rows = transactions.found().stream()
-                .filter(each -> !open || each.isOpen())
-                .map(TxnList::row);
-        Listing.of(TransactionRow.VIEW, rows, "transactional_id", "state", "producer_id", "broker as coordinator")
-                .print(format.format(), console.out());
+        PartialResult<Listing> transactions = TransactionReport.list(admin, open);
+        transactions.found().print(format.format(), console.out());
         transactions.checkComplete();
-    }
-
-    private static TransactionRow row(TransactionListing listed) {
-        return new TransactionRow(
-                listed.transactionalId(),
-                listed.coordinator(),
-                listed.state(),
-                listed.producerId(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
     }
 }

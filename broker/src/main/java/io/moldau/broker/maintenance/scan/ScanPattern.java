@@ -7,6 +7,7 @@ import io.moldau.broker.pattern.PatternSyntax;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.FieldPredicate;
+import io.moldau.protocol.record.ScanOption;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -8,6 +8,7 @@ import io.moldau.protocol.message.PlanScanResponse.PlannedRange;
 import io.moldau.protocol.message.ScanRequest;
 import io.moldau.protocol.message.ScanStepRequest;
 import io.moldau.protocol.message.ScanStepResponse;
+import io.moldau.protocol.record.ScanOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -8,6 +8,7 @@ import io.moldau.protocol.message.ScanStepResponse;
 import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.record.MatchedRecords;
 import io.moldau.protocol.record.RecordBatch;
+import io.moldau.protocol.record.ScanOption;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

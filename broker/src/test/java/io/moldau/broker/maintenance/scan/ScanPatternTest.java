@@ -8,6 +8,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.moldau.broker.pattern.PatternSyntax;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.record.ScanOption;
 import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.SplittableRandom;

@@ -15,6 +15,7 @@ import io.moldau.protocol.record.MatchedRecords;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatchBuilder;
 import io.moldau.protocol.record.RecordHeader;
+import io.moldau.protocol.record.ScanOption;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -141,7 +141,13 @@ final class FoundRecords {
 
     /** The records as JSON values. */
     List<Map<String, @Nullable Object>> fields() {
+        return fields(0);
+    }
+
+    /** The records after the first {@code skipped}, as JSON values. */
+    List<Map<String, @Nullable Object>> fields(int skipped) {
         return (latest ? records.stream().sorted(BY_TIME) : records.stream())
+                .skip(skipped)
                 .map(Excerpt::fields)
                 .toList();
     }

@@ -1,4 +1,4 @@
-package io.moldau.broker.maintenance.scan;
+package io.moldau.protocol.record;
 
 import java.util.Set;
 

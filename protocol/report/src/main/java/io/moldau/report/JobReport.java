@@ -1,8 +1,8 @@
-package io.moldau.cli.job;
+package io.moldau.report;
 
-import io.moldau.broker.jobs.JobState;
-import io.moldau.report.Listing;
-import io.moldau.report.Quantity;
+import io.moldau.admin.Admin;
+import io.moldau.admin.Futures;
+import io.moldau.admin.PartialResult;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -10,15 +10,27 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tables for people, from rows of the relations {@code jobs}, {@code tasks} and {@code attempts}. */
-final class JobTables {
-    private JobTables() {}
+/** The background work of brokers: rows of the relations {@code jobs}, {@code tasks} and {@code attempts}. */
+public final class JobReport {
+    private JobReport() {}
 
-    static boolean isRunning(Map<String, @Nullable Object> row) {
-        return JobState.RUNNING.label().equals(row.get("state"));
+    /**
+     * Asks for the rows of the jobs that run.
+     *
+     * @param all whether to include those that have ended recently
+     */
+    public static PartialResult<List<Map<String, @Nullable Object>>> list(Admin admin, boolean all) {
+        return Futures.await(admin.jobs().list())
+                .map(jobs -> jobs.stream().filter(job -> all || isRunning(job)).toList());
     }
 
-    static Listing jobs(List<Map<String, @Nullable Object>> jobs) {
+    /** Whether the job of a row runs. */
+    public static boolean isRunning(Map<String, @Nullable Object> job) {
+        return "running".equals(job.get("state"));
+    }
+
+    /** A table for people, with a line for each job. */
+    public static Listing jobs(List<Map<String, @Nullable Object>> jobs) {
         Listing listing =
                 new Listing("job", "state", "done", "tasks", "started", "elapsed", "left", "description", "message");
         for (Map<String, @Nullable Object> job : jobs) {
@@ -39,7 +51,8 @@ final class JobTables {
     }
 
     /** A line for each attempt, and for each task that has none. */
-    static Listing attempts(List<Map<String, @Nullable Object>> tasks, List<Map<String, @Nullable Object>> attempts) {
+    public static Listing attempts(
+            List<Map<String, @Nullable Object>> tasks, List<Map<String, @Nullable Object>> attempts) {
         Listing listing =
                 new Listing("task", "attempt", "broker", "state", "done", "elapsed", "left", "description", "message");
         for (Map<String, @Nullable Object> task : tasks) {
