@@ -12,7 +12,7 @@ public final class AllRoutes {
         Resource unused = query -> {
             throw new AssertionError(query);
         };
-        return BrokerHttp.site(unused, unused, unused, unused).routes().stream()
+        return BrokerHttp.site(unused, unused, unused, unused, unused).routes().stream()
                 .map(route -> "/" + String.join("/", route.path()))
                 .toList();
     }

@@ -75,6 +75,7 @@ class ReleasedJsonIT {
     private void configure(BrokerProcess first) {
         Orders.configure(first);
         first.with("moldau.http.port", Integer.toString(httpPort))
+                .with("moldau.http.actions.enable", "true")
                 .with("group.consumer.max.session.timeout.ms", Integer.toString(Limits.HANG_MS))
                 .with("group.consumer.session.timeout.ms", Integer.toString(Limits.HANG_MS))
                 .with("transaction.partition.verification.enable", "false");
@@ -100,6 +101,7 @@ class ReleasedJsonIT {
             groups();
             routes();
         }
+        actions();
         heldUpGroup();
         measurements();
         damage();
@@ -308,6 +310,29 @@ class ReleasedJsonIT {
         return response.body();
     }
 
+    private void actions() throws Exception {
+        route("/api/v1/actions");
+        action(
+                "create-topic",
+                "{'topic': 'acted', 'partitions': 1, 'replication_factor': 1, 'configs': {'flush.ms': 5}}",
+                true);
+        action("configure-topic", "{'topic': 'acted', 'set': {'retention.ms': '7d'}}", true);
+        action("produce", "{'topic': 'acted', 'partition': 0, 'key': 'k', 'value': 'v'}", true);
+        action("reset-group", "{'group': 'billing', 'to': 'current'}", true);
+        routes.addAll(List.of("/api/v1/actions/{action}", "/api/v1/actions/{action}/preview"));
+    }
+
+    /** A preview has the fields of the result, and leaves the cluster as later steps need it. */
+    private void action(String name, String arguments, boolean isRun) throws Exception {
+        String route = "/api/v1/actions/" + name;
+        for (String target : isRun ? List.of(route + "/preview", route) : List.of(route + "/preview")) {
+            String answer = send("POST", target, arguments.replace('\'', '"'));
+            assertThat(answer).contains("\"changes\":[{");
+            fields.add(route, answer);
+            routes.add(target);
+        }
+    }
+
     private void measurements() throws Exception {
         operator.run("topic create", "load");
         command("perf produce", "load", "--records", "10");
@@ -357,6 +382,7 @@ class ReleasedJsonIT {
         command("quorum status");
         commandUntil("\"from\"", "broker undrain", "2");
         commandUntil("\"from\"", "broker drain", "1");
+        action("drain-broker", "{'broker': 1}", false);
         commandUntil("\"from\"", "partition reassign", "load", "--to", "2", "--dry-run");
         try (Admin admin = cluster.admin()) {
             admin.createTopics(List.of(new NewTopic("away", Map.of(0, List.of(2)))))
@@ -366,6 +392,7 @@ class ReleasedJsonIT {
         second.stop();
         commandUntil("away", "partition elect", "--all", "--dry-run");
         commandUntil("away", "partition elect", "--all", "--unclean", "--dry-run");
+        action("elect-leaders", "{'unclean': true}", false);
         commandUntil("remedy", "cluster health");
         fields.add("/api/v1/health", get("/api/v1/health", "remedy"));
         routes.add("/api/v1/health");

@@ -12,6 +12,7 @@ import io.moldau.report.Untrusted;
 import io.moldau.server.Preloading;
 import io.moldau.server.logging.StderrLogs;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -118,11 +119,25 @@ public final class Moldau {
                         .usageHelp(true)
                         .description("Show this help")
                         .build());
-        int code = line.execute((match.entry().isKafkaTool()
-                        ? match.rest()
-                        : ClusterOptions.expanded(match.rest(), line.getCommandSpec()))
-                .toArray(String[]::new));
+        List<String> arguments = match.entry().isKafkaTool()
+                ? match.rest()
+                : withAttachedValues(ClusterOptions.expanded(match.rest(), line.getCommandSpec()), line);
+        int code = line.execute(arguments.toArray(String[]::new));
         return code == USAGE_ERROR && match.entry().isKafkaTool() ? FAILED : code;
+    }
+
+    /** Lets {@code --value=-v} and {@code --value=--} mean what they say; picocli would miss a value there. */
+    private static List<String> withAttachedValues(List<String> arguments, CommandLine line) {
+        if (arguments.stream().noneMatch(argument -> argument.startsWith("--") && argument.contains("=-"))) {
+            return arguments;
+        }
+        String end = "\0"; // which no argument can hold
+        line.setAllowOptionsAsOptionParameters(true).setEndOfOptionsDelimiter(end);
+        List<String> marked = new ArrayList<>(arguments);
+        if (marked.contains("--")) {
+            marked.set(marked.indexOf("--"), end);
+        }
+        return marked;
     }
 
     private int unknown(List<String> arguments) {

@@ -63,4 +63,9 @@ public final class FakeConfigs implements ConfigAdmin {
         of(resource).keySet().removeAll(unset);
         return CompletableFuture.runAsync(() -> {}, Runnable::run);
     }
+
+    @Override
+    public CompletableFuture<Void> validate(ConfigResource resource, Map<String, String> set, Set<String> unset) {
+        return CompletableFuture.runAsync(() -> {}, Runnable::run);
+    }
 }

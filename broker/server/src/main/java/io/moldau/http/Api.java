@@ -164,6 +164,9 @@ final class Api implements Resource {
                 ELSEWHERE,
                 "The last hours of throughput, lag and disk use; of one topic, group or broker with ?topic=, ?group= or ?broker=");
         add("GET", "rates", ELSEWHERE, "What producers write to each topic, as of the latest sample of the history");
+        add("GET", "actions", ELSEWHERE, "The actions and their arguments");
+        add("POST", "actions/{action}", ELSEWHERE, "Changes the cluster; the body is an object of arguments");
+        add("POST", "actions/{action}/preview", ELSEWHERE, "What the action would change, and its command");
         add("GET", "schema", Api::schema, "The relations that queries read");
         add("GET", "query", ELSEWHERE, "The answer to the SQL query in ?sql=; &format=csv for spreadsheets, csv-raw for programs");
     }

@@ -49,6 +49,8 @@ public final class BrokerHttp implements AutoCloseable {
 
     private static final int MESSAGES_THREADS = 2;
 
+    private static final int ACTION_THREADS = 2;
+
     private static final int API_THREADS = 4;
 
     /** Prometheus gives up a scrape after 10 seconds by default. */
@@ -61,6 +63,7 @@ public final class BrokerHttp implements AutoCloseable {
     private volatile Map<String, String> clientProperties = Map.of();
     private final HistoryResource history = new HistoryResource();
     private final HttpPort port;
+    private final ActionResource actions;
 
     /**
      * The properties in moldau.http.client.config. Visitors do not authenticate, so the port never uses the broker's
@@ -90,10 +93,11 @@ public final class BrokerHttp implements AutoCloseable {
                 : Messages::refuse;
         Resource searches = config.showsMessages() ? new Searches(clock) : Messages::refuse;
         Resource api = history.before(new Api(messages, searches, clock));
+        this.actions = new ActionResource(config.allowsActions());
         this.port = HttpPort.open(
                 address,
                 new HostCheck(() -> names),
-                admitting(site(new Health(this::state), query -> metrics(), api, this::query), config));
+                admitting(site(new Health(this::state), query -> metrics(), api, actions, this::query), config));
     }
 
     private Site admitting(Site site, HttpConfig config) {
@@ -127,7 +131,7 @@ public final class BrokerHttp implements AutoCloseable {
     }
 
     /** What answers which address. */
-    static Site site(Resource health, Resource metrics, Resource api, Resource sql) {
+    static Site site(Resource health, Resource metrics, Resource api, Resource actions, Resource sql) {
         return new Site(List.of(
                 new Route(List.of("health"), true, 0, health),
                 new Route(List.of("metrics"), true, 1, metrics),
@@ -135,6 +139,7 @@ public final class BrokerHttp implements AutoCloseable {
                 new Route(Searches.START_PATH, false, 1, api).allowing("POST"),
                 new Route(Searches.PATH, false, MESSAGES_THREADS, api).allowing("DELETE"),
                 new Route(Api.QUERY_PATH, false, 1, sql),
+                new Route(ActionResource.PATH, false, ACTION_THREADS, actions).allowing("POST"),
                 new Route(Api.PATH, false, API_THREADS, api),
                 new Route(List.of(), false, 0, new ConsoleFiles())));
     }
@@ -287,6 +292,7 @@ public final class BrokerHttp implements AutoCloseable {
     @Override
     public void close() {
         history.close();
+        actions.close();
         GroupLagReader reader = lags;
         if (reader != null) {
             reader.close();

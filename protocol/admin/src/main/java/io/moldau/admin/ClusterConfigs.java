@@ -122,11 +122,21 @@ final class ClusterConfigs implements ConfigAdmin {
 
     @Override
     public CompletableFuture<Void> alter(ConfigResource resource, Map<String, String> set, Set<String> unset) {
+        return alter(resource, set, unset, false);
+    }
+
+    @Override
+    public CompletableFuture<Void> validate(ConfigResource resource, Map<String, String> set, Set<String> unset) {
+        return alter(resource, set, unset, true);
+    }
+
+    private CompletableFuture<Void> alter(ConfigResource resource, Map<String, String> set, Set<String> unset, boolean validateOnly) {
         List<AlterableConfig> changes = new ArrayList<>();
         set.forEach((key, value) -> changes.add(new AlterableConfig(key, SET, value)));
         unset.forEach(key -> changes.add(new AlterableConfig(key, DELETE, null)));
         IncrementalAlterConfigsRequest request = IncrementalAlterConfigsRequest.builder()
                 .resources(List.of(new AlterConfigsResource(resource.type().code(), resource.name(), changes)))
+                .validateOnly(validateOnly)
                 .build();
         Class<IncrementalAlterConfigsResponse> type = IncrementalAlterConfigsResponse.class;
         int version = request.apiKey().highestVersion();

@@ -71,4 +71,10 @@ public interface ConfigAdmin {
      * @param unset keys whose setting to remove; a key that is not set is ignored
      */
     CompletableFuture<Void> alter(ConfigResource resource, Map<String, String> set, Set<String> unset);
+
+    /** Fails as {@link #alter} would, and changes nothing. */
+    default CompletableFuture<Void> validate(ConfigResource resource, Map<String, String> set, Set<String> unset) {
+        return CompletableFuture.failedFuture(
+                new ApiException(ErrorCode.UNSUPPORTED_VERSION, "this admin cannot validate settings"));
+    }
 }

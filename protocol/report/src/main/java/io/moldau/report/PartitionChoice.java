@@ -6,6 +6,7 @@ import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Partitions as a user names them: {@code orders} for all partitions of a topic, {@code orders:0,3} for some.
@@ -33,6 +34,13 @@ public record PartitionChoice(String topic, List<Integer> numbers) {
         return new PartitionChoice(
                 text.substring(0, colon),
                 Arrays.stream(numbers.split(",", -1)).map(Integer::valueOf).toList());
+    }
+
+    /** The choice as {@link #parse} reads it. */
+    public String text() {
+        return numbers.isEmpty()
+                ? topic
+                : numbers.stream().map(String::valueOf).collect(Collectors.joining(",", topic + ":", ""));
     }
 
     /**

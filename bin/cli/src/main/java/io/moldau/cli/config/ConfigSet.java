@@ -2,24 +2,19 @@ package io.moldau.cli.config;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
-import io.moldau.admin.Futures;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.cli.common.UnitConverters;
-import io.moldau.config.BrokerOverrides;
-import io.moldau.config.KeyTable;
-import io.moldau.config.TopicConfig;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.KeyFinder;
-import io.moldau.report.TopicFinder;
+import io.moldau.report.action.ConfigChange;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,19 +57,14 @@ public final class ConfigSet extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         ConfigResource subject = resource.get();
-        KeyTable table = KeyFinder.table(subject);
-        set.keySet().forEach(key -> KeyFinder.check(table, key));
-        unset.forEach(key -> KeyFinder.check(table, key));
-        if (set.isEmpty() && unset.isEmpty()) {
+        set = UnitConverters.plain(KeyFinder.table(subject), set, console);
+        ConfigChange change = new ConfigChange(subject, set, unset);
+        if (change.isEmpty()) {
             throw new Failure("nothing to change: name a <key=value> or --unset <key>");
         }
-        set = UnitConverters.plain(table, set, console);
-        if (subject.type() == ConfigResource.Type.TOPIC) {
-            TopicFinder.find(admin, subject.name());
-        }
-        Futures.await(admin.configs().alter(subject, set, unset));
-        set.forEach((key, value) ->
-                caveat(table, key, value).ifPresent(text -> console.err().println("moldau: " + text)));
+        change.check(admin);
+        change.apply(admin);
+        change.caveats().forEach(caveat -> console.err().println("moldau: " + caveat));
         if (format.format() == Format.JSON) {
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("resource", subject.type().name().toLowerCase(java.util.Locale.ROOT));
@@ -83,14 +73,7 @@ public final class ConfigSet extends AdminCommand {
             result.put("unset", unset);
             Json.print(result, console.out());
         } else {
-            console.out().println("Changed the configuration of " + subject + ".");
+            console.out().println(change.done());
         }
-    }
-
-    private static Optional<String> caveat(KeyTable table, String key, String value) {
-        if (table == KeyTable.topic()) {
-            return TopicConfig.withoutEffect(key, value);
-        }
-        return table == KeyTable.broker() ? BrokerOverrides.caveatOf(key) : Optional.empty();
     }
 }

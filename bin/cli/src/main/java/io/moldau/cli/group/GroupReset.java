@@ -6,13 +6,10 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
-import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.Listing;
 import io.moldau.report.action.OffsetReset;
-import io.moldau.report.action.OffsetReset.NewOffset;
-import io.moldau.report.action.ResetRange;
 import io.moldau.report.action.ResetTarget;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -71,21 +68,11 @@ public final class GroupReset extends AdminCommand {
     protected void run(Admin admin, Console console) {
         ResetTarget target = target();
         OffsetReset reset = OffsetReset.plan(admin, name, topics, target);
-        Listing listing = new Listing("topic", "partition", "committed", "asked", "new_offset");
-        for (NewOffset each : reset.offsets()) {
-            ResetRange log = each.log();
-            TopicPartition partition = log.partition();
-            listing.row(partition.topic(), partition.partition(), log.committed(), each.asked(), each.offset());
-            if (each.offset() != each.asked()) {
-                console.err()
-                        .println(partition + ": " + each.asked() + " is outside the log, which goes from " + log.start()
-                                + " to " + log.end());
-            }
-        }
+        reset.warnings().forEach(console.err()::println);
         if (execute) {
             reset.commit(admin);
         }
-        print(listing, reset.isNewGroup(), console);
+        print(reset.listing(), reset.isNewGroup(), console);
     }
 
     private ResetTarget target() {

@@ -3,13 +3,10 @@ package io.moldau.cli.placement;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
-import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Pause;
-import io.moldau.report.placement.BrokerMoves;
-import io.moldau.report.placement.Layout;
+import io.moldau.report.placement.BrokerPlanner;
+import io.moldau.report.placement.Drain;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,8 +22,6 @@ import picocli.CommandLine.Option;
         })
 public final class BrokerDrain extends BrokerPlanCommand {
 
-    private static final int MAX_NAMED = 5;
-
     @Option(names = "--leaders-only", description = "Keep the replicas, and let other brokers lead")
     private boolean leadersOnly;
 
@@ -36,34 +31,8 @@ public final class BrokerDrain extends BrokerPlanCommand {
     }
 
     @Override
-    boolean isAffected(int broker, List<Integer> adding, List<Integer> removing) {
-        return removing.contains(broker);
-    }
-
-    @Override
-    void plan(Layout layout, int broker) {
-        if (!layout.isAlive(broker)
-                && layout.partitions().stream()
-                        .noneMatch(partition -> partition.from().contains(broker))) {
-            throw new Failure("there is no broker " + broker + "; " + layout.describeLiveBrokers());
-        }
-        List<TopicPartition> stuck =
-                leadersOnly ? BrokerMoves.takeLeadership(layout, broker) : BrokerMoves.takeReplicas(layout, broker);
-        if (!stuck.isEmpty()) {
-            String named = stuck.stream()
-                    .sorted()
-                    .limit(MAX_NAMED)
-                    .map(TopicPartition::toString)
-                    .collect(Collectors.joining(", ", "", stuck.size() > MAX_NAMED ? ", ..." : ""));
-            String count = stuck.size() == 1 ? "1 partition" : stuck.size() + " partitions";
-            throw new Failure(
-                    leadersOnly
-                            ? count + " (" + named + ") have no other replica in sync; wait until moldau cluster status"
-                                    + " shows none under-replicated"
-                            : count + " (" + named
-                                    + ") have a replica on every other live broker already; add a broker,"
-                                    + " or use --leaders-only if it is only to restart");
-        }
+    BrokerPlanner planner(int broker) {
+        return new Drain(broker, leadersOnly);
     }
 
     @Override
@@ -73,17 +42,5 @@ public final class BrokerDrain extends BrokerPlanCommand {
                     "--leaders-only does not go with --log-dir: a move between log directories changes no leader");
         }
         return true;
-    }
-
-    @Override
-    String nothingToDo(int broker) {
-        return leadersOnly ? "Broker " + broker + " leads no partition." : "Broker " + broker + " has no replicas.";
-    }
-
-    @Override
-    String done(int broker) {
-        return leadersOnly
-                ? "Broker " + broker + " leads no partition and may restart; then: moldau broker undrain " + broker
-                : "Broker " + broker + " has no replicas and may be removed.";
     }
 }

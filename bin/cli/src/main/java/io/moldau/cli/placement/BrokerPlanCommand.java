@@ -6,7 +6,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.report.Pause;
-import io.moldau.report.placement.Layout;
+import io.moldau.report.placement.BrokerPlanner;
 import io.moldau.report.placement.Plan;
 import io.moldau.report.placement.Plan.Move;
 import io.moldau.report.placement.PlanExecutor;
@@ -47,20 +47,10 @@ abstract class BrokerPlanCommand extends AdminCommand {
         this.pause = pause;
     }
 
-    /** Whether a partition that is moving already, to and from these brokers, belongs to the command's work. */
-    abstract boolean isAffected(int id, List<Integer> adding, List<Integer> removing);
-
-    /** Changes the layout, or fails if the cluster does not allow the change. */
-    abstract void plan(Layout layout, int id);
+    abstract BrokerPlanner planner(int id);
 
     /** Whether the command empties a log directory, as opposed to filling it; fails if its options do not go with one. */
     abstract boolean drainsLogDir();
-
-    /** The message for an empty plan. */
-    abstract String nothingToDo(int id);
-
-    /** The message at the end. */
-    abstract String done(int id);
 
     @Override
     protected final void run(Admin admin, Console console) {
@@ -75,17 +65,16 @@ abstract class BrokerPlanCommand extends AdminCommand {
     }
 
     private void runOnBroker(Admin admin, Console console) {
-        Layout layout = Layout.of(admin);
-        List<Move> moving =
-                layout.ongoingMoves((partition, each) -> isAffected(broker, each.adding(), each.removing()));
-        plan(layout, broker);
-        Plan plan = layout.plan();
+        BrokerPlanner planner = planner(broker);
+        BrokerPlanner.Work work = planner.plan(admin);
+        Plan plan = work.plan();
+        List<Move> moving = work.moving();
         plan.print(format.format(), execute, console.out());
         if (!moving.isEmpty()) {
             console.err().println(moving.size() + " more partitions are moving already.");
         }
-        if (plan.isEmpty() && moving.isEmpty()) {
-            console.err().println(nothingToDo(broker));
+        if (work.isEmpty()) {
+            console.err().println(planner.nothingToDo());
         } else if (!execute) {
             console.err().println("This is a dry run: " + plan.summary() + "; --execute begins.");
         }
@@ -93,7 +82,7 @@ abstract class BrokerPlanCommand extends AdminCommand {
             PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
             mover.removeLeftovers();
             if (options.run(mover, plan, moving, console.err())) {
-                console.err().println(done(broker));
+                console.err().println(planner.done());
             }
         }
     }

@@ -2,12 +2,10 @@ package io.moldau.cli.placement;
 
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
-import io.moldau.cli.common.Failure;
 import io.moldau.report.Pause;
-import io.moldau.report.placement.BrokerMoves;
-import io.moldau.report.placement.Layout;
+import io.moldau.report.placement.BrokerPlanner;
+import io.moldau.report.placement.Undrain;
 import java.time.InstantSource;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code moldau broker undrain}. */
@@ -28,30 +26,12 @@ public final class BrokerUndrain extends BrokerPlanCommand {
     }
 
     @Override
-    boolean isAffected(int broker, List<Integer> adding, List<Integer> removing) {
-        return adding.contains(broker);
-    }
-
-    @Override
-    void plan(Layout layout, int broker) {
-        if (!layout.isAlive(broker)) {
-            throw new Failure("broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
-        }
-        BrokerMoves.giveShare(layout, broker);
+    BrokerPlanner planner(int broker) {
+        return new Undrain(broker);
     }
 
     @Override
     boolean drainsLogDir() {
         return false;
-    }
-
-    @Override
-    String nothingToDo(int broker) {
-        return "Broker " + broker + " has its share already.";
-    }
-
-    @Override
-    String done(int broker) {
-        return "Broker " + broker + " has its share.";
     }
 }

@@ -11,6 +11,8 @@ import io.moldau.cli.common.LineReader;
 import io.moldau.config.KeyTable;
 import io.moldau.config.Units;
 import io.moldau.config.file.TextFile;
+import io.moldau.report.action.Action;
+import io.moldau.report.action.RecordProduction;
 import io.moldau.report.records.Header;
 import io.moldau.report.records.RecordWriter;
 import io.moldau.report.records.RecordWriter.Outgoing;
@@ -99,6 +101,18 @@ public final class Produce extends ClusterCommand {
             description = "Print failures only")
     private boolean quiet;
 
+    @Option(
+            names = "--value",
+            paramLabel = "<text>",
+            description = "Write one record with this value, and read no input")
+    private @Nullable String onlyValue;
+
+    @Option(names = "--tombstone", description = "Write one record without a value, and read no input")
+    private boolean onlyTombstone;
+
+    @Option(names = "--key", paramLabel = "<text>", description = "The key of that one record")
+    private @Nullable String onlyKey;
+
     /** Parses {@link Header}s. */
     static final class HeaderConverter implements ITypeConverter<Header> {
         @Override
@@ -122,6 +136,10 @@ public final class Produce extends ClusterCommand {
     @Override
     @SuppressWarnings("try") // used only for its close
     public Integer call() throws IOException {
+        if (onlyValue != null || onlyTombstone || onlyKey != null) {
+            writeOne();
+            return 0;
+        }
         checkConnection();
         ProduceResults outcomes = new ProduceResults(console, detail());
         Failure badLine = null;
@@ -177,6 +195,24 @@ public final class Produce extends ClusterCommand {
             }
         }
         return true;
+    }
+
+    private void writeOne() {
+        if ((onlyValue != null) == onlyTombstone) {
+            throw new Failure("one record needs either --value or --tombstone; lines get keys with --key-separator");
+        }
+        if (keySeparator != null || nullMarker != null || lineHeaders) {
+            throw new Failure("--key-separator, --null and --line-headers are for lines, and this reads none");
+        }
+        Action production = new RecordProduction(
+                RecordProduction.record(topic, partition, onlyKey, onlyValue, headers),
+                () -> writers.apply(producerProperties()));
+        try (Admin admin = connect(producerProperties())) {
+            String summary = production.run(admin).summary();
+            if (!quiet) {
+                console.out().println(summary);
+            }
+        }
     }
 
     private ProduceResults.Detail detail() {

@@ -10,6 +10,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.UnitConverters;
 import io.moldau.config.KeyTable;
 import io.moldau.report.TopicFinder;
+import io.moldau.report.action.ConfigChange;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,14 +54,15 @@ public final class TopicAlter extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         set = UnitConverters.plain(KeyTable.topic(), set, console);
-        if (partitions == 0 && set.isEmpty() && unset.isEmpty()) {
+        ConfigChange change = new ConfigChange(ConfigResource.topic(name), set, unset);
+        if (partitions == 0 && change.isEmpty()) {
             throw new Failure("nothing to change: use --partitions, --config or --delete-config");
         }
         TopicFinder.find(admin, name);
-        if (!set.isEmpty() || !unset.isEmpty()) {
-            Futures.await(admin.configs().alter(ConfigResource.topic(name), set, unset));
+        if (!change.isEmpty()) {
+            change.apply(admin);
             console.out().println("Completed updating config for topic " + name + ".");
-            TopicCreate.warnOfIneffectiveSettings(set, console);
+            change.caveats().forEach(caveat -> console.err().println("moldau: " + caveat));
         }
         if (partitions != 0) {
             Futures.await(admin.addPartitions(name, partitions, List.of()));

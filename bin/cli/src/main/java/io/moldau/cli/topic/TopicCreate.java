@@ -1,22 +1,21 @@
 package io.moldau.cli.topic;
 
 import io.moldau.admin.Admin;
-import io.moldau.admin.Futures;
-import io.moldau.admin.NewTopic;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.cli.common.UnitConverters;
 import io.moldau.config.KeyTable;
-import io.moldau.config.TopicConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
+import io.moldau.report.action.Outcome;
+import io.moldau.report.action.TopicCreation;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,13 +32,13 @@ public final class TopicCreate extends AdminCommand {
             names = {"-p", "--partitions"},
             paramLabel = "<n>",
             description = "Number of partitions (default: the cluster's)")
-    private int partitions = -1;
+    private int partitions = TopicCreation.DEFAULT;
 
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "<n>",
             description = "Replicas of each partition (default: the cluster's)")
-    private short replicationFactor = -1;
+    private short replicationFactor = TopicCreation.DEFAULT;
 
     @Option(
             names = {"-c", "--config"},
@@ -64,34 +63,27 @@ public final class TopicCreate extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         config = UnitConverters.plain(KeyTable.topic(), config, console);
-        boolean created = create(admin);
-        warnOfIneffectiveSettings(config, console);
+        TopicCreation creation = new TopicCreation(name, partitions, replicationFactor, config);
+        Optional<Outcome> outcome = create(admin, creation);
+        boolean created = outcome.isPresent() && !validateOnly;
+        creation.caveats().forEach(caveat -> console.err().println("moldau: " + caveat));
         if (format.format() == Format.JSON) {
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("topic", name);
             result.put("created", created);
             Json.print(result, console.out());
-        } else if (created) {
-            console.out().println("Created topic " + name + ".");
         } else {
-            console.out().println(validateOnly ? "Topic " + name + " could be created." : "Topic " + name + " exists.");
+            console.out().println(outcome.map(Outcome::summary).orElse("Topic " + name + " exists."));
         }
     }
 
-    /** Brokers accept such keys without a warning, because Kafka knows them. */
-    static void warnOfIneffectiveSettings(Map<String, String> config, Console console) {
-        config.forEach((key, value) -> TopicConfig.withoutEffect(key, value)
-                .ifPresent(warning -> console.err().println("moldau: " + warning)));
-    }
-
-    private boolean create(Admin admin) {
+    /** Empty if the topic exists, and may. */
+    private Optional<Outcome> create(Admin admin, TopicCreation creation) {
         try {
-            Futures.await(admin.createTopic(
-                    new NewTopic(name, partitions, replicationFactor, List.of(), config, validateOnly)));
-            return !validateOnly;
+            return Optional.of(validateOnly ? creation.preview(admin) : creation.run(admin));
         } catch (ApiException e) {
             if (ifNotExists && e.error() == ErrorCode.TOPIC_ALREADY_EXISTS) {
-                return false;
+                return Optional.empty();
             }
             throw e;
         }

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Puts the plan of an unclean election into words: where each log ends, and what would be lost. */
-public final class ElectionPreview {
+final class ElectionPreview {
 
     private ElectionPreview() {}
 
     /** One line for the partition, one for each replica, and one for the loss. */
-    public static List<String> lines(TopicPartition partition, ElectionPlan plan) {
+    static List<String> lines(TopicPartition partition, ElectionPlan plan) {
         List<String> lines = new ArrayList<>();
         ApiException refusal = plan.refusal();
         lines.add(partition + ": "
@@ -29,7 +29,7 @@ public final class ElectionPreview {
         return lines;
     }
 
-    public static Optional<Candidate> leader(ElectionPlan plan) {
+    static Optional<Candidate> leader(ElectionPlan plan) {
         return plan.candidates().stream()
                 .filter(each -> each.brokerId() == plan.leader())
                 .findFirst();
@@ -51,7 +51,7 @@ public final class ElectionPreview {
     }
 
     /** The records that the partition would lack under {@code leader}, as far as the live replicas show. */
-    public static String loss(ElectionPlan plan, Candidate leader) {
+    static String loss(ElectionPlan plan, Candidate leader) {
         if (leader.status() != Status.HAS_LOG) {
             return "whatever broker " + leader.brokerId() + " lacks";
         }

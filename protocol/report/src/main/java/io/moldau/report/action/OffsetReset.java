@@ -7,6 +7,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.GroupFinder;
+import io.moldau.report.Listing;
 import io.moldau.report.PartitionChoice;
 import io.moldau.report.RefusalException;
 import java.util.Collection;
@@ -86,6 +87,25 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                     }
                     return new ResetRange(partition, committed.get(partition), start, end);
                 })
+                .toList();
+    }
+
+    /** One row for each partition. */
+    public Listing listing() {
+        Listing listing = new Listing("topic", "partition", "committed", "asked", "new_offset");
+        for (NewOffset each : offsets) {
+            TopicPartition partition = each.log().partition();
+            listing.row(partition.topic(), partition.partition(), each.log().committed(), each.asked(), each.offset());
+        }
+        return listing;
+    }
+
+    /** A line for each partition that cannot have the offset that was asked for. */
+    public List<String> warnings() {
+        return offsets.stream()
+                .filter(each -> each.offset() != each.asked())
+                .map(each -> each.log().partition() + ": " + each.asked() + " is outside the log, which goes from "
+                        + each.log().start() + " to " + each.log().end())
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Plans to take replicas or leadership from a broker, and to give them back. Each method changes a {@link Layout}. */
-public final class BrokerMoves {
+final class BrokerMoves {
 
     private BrokerMoves() {}
 
@@ -18,7 +18,7 @@ public final class BrokerMoves {
      *
      * @return the partitions that already have a replica on every other live broker
      */
-    public static List<TopicPartition> takeReplicas(Layout layout, int broker) {
+    static List<TopicPartition> takeReplicas(Layout layout, int broker) {
         List<TopicPartition> stuck = new ArrayList<>();
         for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
@@ -45,7 +45,7 @@ public final class BrokerMoves {
      *
      * @return the partitions that it leads without another in-sync replica
      */
-    public static List<TopicPartition> takeLeadership(Layout layout, int broker) {
+    static List<TopicPartition> takeLeadership(Layout layout, int broker) {
         List<TopicPartition> stuck = new ArrayList<>();
         for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());
@@ -71,7 +71,7 @@ public final class BrokerMoves {
      * Gives {@code broker} its fair share: replicas of brokers that have more than the average, then leadership,
      * including the partitions whose preferred leader it already is.
      */
-    public static void giveShare(Layout layout, int broker) {
+    static void giveShare(Layout layout, int broker) {
         double average = layout.averageLoad();
         for (PartitionInfo partition : layout.partitions()) {
             List<Integer> replicas = layout.target(partition.id());

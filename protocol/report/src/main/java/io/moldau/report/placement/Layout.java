@@ -53,6 +53,9 @@ public final class Layout {
     private final Map<TopicPartition, List<Integer>> targets = new HashMap<>();
     private final Map<TopicPartition, Reassignment> reassignments;
 
+    /** By broker, the topics that it has logs of and that the cluster has not listed. */
+    private final Map<Integer, Set<String>> unlisted = new HashMap<>();
+
     /** The partitions that {@link #place} was called for. */
     private final Set<TopicPartition> planned = new HashSet<>();
 
@@ -77,6 +80,11 @@ public final class Layout {
                 targets.put(id, replicas);
                 count(id, replicas, 1);
             }
+        }
+        for (LogDirDescription directory : directories) {
+            directory.replicas().keySet().stream()
+                    .filter(id -> !partitions.containsKey(id))
+                    .forEach(id -> unlisted.computeIfAbsent(directory.broker(), any -> new HashSet<>()).add(id.topic()));
         }
     }
 
@@ -109,6 +117,11 @@ public final class Layout {
                 load.preferred += i == 0 ? sign : 0;
             }
         }
+    }
+
+    /** Topics with a log on this broker that no plan can cover: they are being deleted, or ACLs hide them. */
+    Set<String> unlisted(int broker) {
+        return unlisted.getOrDefault(broker, Set.of());
     }
 
     /** Whether the broker runs. */

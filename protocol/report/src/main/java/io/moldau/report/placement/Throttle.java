@@ -142,9 +142,7 @@ public final class Throttle {
      * @return whether there were any
      */
     public boolean removeLeftovers() {
-        Set<String> moving = Futures.await(admin.partitions().reassignments()).keySet().stream()
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
+        Set<String> moving = movingTopics();
         boolean isAnyRemoved = false;
         boolean isAnyMoving = false;
         boolean isShared = false;
@@ -164,6 +162,20 @@ public final class Throttle {
             }
         }
         return isAnyRemoved;
+    }
+
+    /** Whether a topic is still throttled for a move that has ended. */
+    public boolean hasLeftovers() {
+        Set<String> moving = movingTopics();
+        return lists().entrySet().stream()
+                .anyMatch(topic -> !moving.contains(topic.getKey())
+                        && topic.getValue().values().stream().anyMatch(list -> !list.equals(ALL)));
+    }
+
+    private Set<String> movingTopics() {
+        return Futures.await(admin.partitions().reassignments()).keySet().stream()
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.moldau.report.records;
 
 import io.moldau.report.Instants;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -124,6 +125,15 @@ public sealed interface StartPosition {
             return Instants.explicitForm(word)
                     .<StartPosition>map(asTime -> new OffsetOrTime(offset, asTime))
                     .orElse(new AtOffset(offset));
+        }
+        if (word.matches("(offset:)?\\d{19}")) {
+            BigInteger offset = new BigInteger(word.substring(word.indexOf(':') + 1));
+            if (offset.bitLength() < Long.SIZE) {
+                // Nanoseconds since 1970 have as many digits.
+                return word.startsWith("offset:")
+                        ? new AtOffset(offset.longValue())
+                        : new OffsetOrTime(offset.longValue(), "epoch-ms:" + word.substring(0, 13));
+            }
         }
         try {
             // In a request, negative timestamps stand for the ends of the log.
