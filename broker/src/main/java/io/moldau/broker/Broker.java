@@ -13,6 +13,7 @@ import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -56,6 +57,7 @@ public final class Broker {
     private final Monitoring monitoring;
     private final Coordinators<GroupShard> groupShards;
     private final TelemetryGraph telemetry;
+    private final SecurityView security;
     private final List<Part> parts;
 
     Broker(
@@ -71,6 +73,7 @@ public final class Broker {
         this.ports = context.ports();
         this.membership = membership;
         this.quorum = quorum;
+        this.security = security;
         this.replication = new ReplicationGraph(context, security.listeners().interBroker());
         Partitions partitions = replication.partitions();
         this.logs = new LogGraph(context, feed, store, partitions);
@@ -206,6 +209,11 @@ public final class Broker {
     /** The state of the cluster as relations. */
     public RelationGraph relations() {
         return relations;
+    }
+
+    /** What the HTTP port needs for its TLS and its login. */
+    public SecurityView security() {
+        return security;
     }
 
     /**

@@ -9,17 +9,22 @@ import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.api.security.TokenGuard;
 import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.security.credentials.StoredCredentials;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.broker.security.credentials.TokenWriter;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.Settings;
 import io.moldau.config.TokenConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.Feed;
 import io.moldau.controller.users.ScramUsers;
+import io.moldau.protocol.security.DelegationToken;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param acls null without an authorizer
  */
-record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandler<?>> handlers) implements Part {
+record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed tokens, List<ApiHandler<?>> handlers) implements Part, SecurityView {
 
     /** Loads certificates, credentials and ACLs, and keeps the latter two current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
@@ -59,7 +64,22 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, List<ApiHandle
                         ports.controllerLoop(),
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
                 .thenCombine(
-                        read(feeds, membership), (listeners, read) -> new SecurityGraph(listeners, acls, handlers));
+                        read(feeds, membership), (listeners, read) -> new SecurityGraph(listeners, acls, tokens, handlers));
+    }
+
+    @Override
+    public Settings settings() {
+        return listeners.settings();
+    }
+
+    @Override
+    public Optional<Principal> ownerOfToken(String id) {
+        return Optional.ofNullable(tokens.tokens().get(id)).map(DelegationToken::owner);
+    }
+
+    @Override
+    public boolean hasHostAcls(Principal principal) {
+        return acls != null && acls.image().dependsOnHost(principal.toString());
     }
 
     /** Starts feeds; completes when each has succeeded once. */

@@ -6,18 +6,26 @@ import io.moldau.admin.Futures;
 import io.moldau.admin.PartialResult;
 import io.moldau.broker.Broker;
 import io.moldau.broker.log.store.OpeningProgress;
+import io.moldau.broker.security.SecurityView;
+import io.moldau.config.BrokerConfig;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
+import io.moldau.config.Settings;
 import io.moldau.config.file.ClientFile;
 import io.moldau.http.Site.Route;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.runtime.system.BackgroundThreads;
+import io.moldau.protocol.runtime.system.SystemClock;
+import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.report.GroupLag;
 import io.moldau.report.records.ConsumerReader;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -53,6 +61,12 @@ public final class BrokerHttp implements AutoCloseable {
 
     private static final int API_THREADS = 4;
 
+    private static final int LOGIN_THREADS = 2;
+    private static final int MAX_WAITING_LOGINS = 64;
+
+    /** More than all sessions and all waiting logins can cause, so that no client is left open. */
+    private static final int MAX_WAITING_UPKEEP = 1_000;
+
     /** Prometheus gives up a scrape after 10 seconds by default. */
     private static final Duration MAX_WAIT_FOR_LAG = Duration.ofSeconds(3);
 
@@ -64,10 +78,18 @@ public final class BrokerHttp implements AutoCloseable {
     private final HistoryResource history = new HistoryResource();
     private final HttpPort port;
     private final ActionResource actions;
+    private final Settings settingsOfFile;
+    private final List<Endpoint> configured;
+    private final boolean hasLogin;
+    private final BackgroundThreads logins = new BackgroundThreads("http-login", LOGIN_THREADS, MAX_WAITING_LOGINS);
+    private final BackgroundThreads upkeep = new BackgroundThreads("http-sessions", LOGIN_THREADS, MAX_WAITING_UPKEEP);
+
+    /** The broker, once it serves clients. */
+    private volatile @Nullable Broker serving;
 
     /**
-     * The properties in moldau.http.client.config. Visitors do not authenticate, so the port never uses the broker's
-     * credentials.
+     * The properties in moldau.http.client.config. Whoever reaches the port may see what they show, so it never uses the
+     * broker's credentials.
      */
     private final Map<String, String> credentials;
 
@@ -77,7 +99,10 @@ public final class BrokerHttp implements AutoCloseable {
     /** The host names under which browsers may reach this broker, in lower case. */
     private volatile Set<String> names;
 
-    private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised) throws IOException {
+    private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised, Settings settings) throws IOException {
+        this.settingsOfFile = settings;
+        this.configured = advertised;
+        this.hasLogin = config.protection().hasLogin();
         this.credentials = config.clientFile() == null
                 ? Map.of()
                 : ClientFile.read(
@@ -87,6 +112,9 @@ public final class BrokerHttp implements AutoCloseable {
                         config.names().stream(),
                         advertised.stream().map(Endpoint::host).filter(host -> !host.isEmpty()))
                 .flatMap(Function.identity()));
+        if (hasLogin) {
+            LoginListener unused = loginListener(); // refuses the start if nobody could log in
+        }
         InstantSource clock = InstantSource.system();
         Resource messages = config.showsMessages()
                 ? new Messages(visitor -> ConsumerReader.open(visitor.clientProperties()), clock)
@@ -96,38 +124,69 @@ public final class BrokerHttp implements AutoCloseable {
         this.actions = new ActionResource(config.allowsActions());
         this.port = HttpPort.open(
                 address,
-                new HostCheck(() -> names),
-                admitting(site(new Health(this::state), query -> metrics(), api, actions, this::query), config));
+                new BrowserRules(new HostCheck(() -> names), config.protection()),
+                site(new Health(this::state), query -> metrics(), api, actions, this::query),
+                loop -> gate(config, loop),
+                config.protection().hasTls()
+                        ? new PortCertificates(this::settings, SystemSecurity.INSTANCE, SystemClock.INSTANCE)
+                        : null);
     }
 
-    private Site admitting(Site site, HttpConfig config) {
-        Visitor shared = new Visitor() {
-            @Override
-            public Admin admin() {
-                return BrokerHttp.this.admin();
-            }
+    private Gate gate(HttpConfig config, Loop loop) {
+        HttpConfig.Protection protection = config.protection();
+        SecureRandom random = new SecureRandom();
+        Sessions sessions = protection.hasLogin()
+                ? new Sessions(
+                        new ClusterLogin(this::loginListener, this::security, protection.admitsHostAcls()),
+                        protection,
+                        new Sessions.Ports(loop, SystemClock.INSTANCE, random, logins, upkeep))
+                : null;
+        return new Gate(config, new SharedVisitor(), Sessions.newSecret(random), sessions);
+    }
 
-            @Override
-            public Map<String, String> clientProperties() {
-                Admin unused = admin(); // refuses while the cluster cannot be read
-                return clientProperties;
-            }
+    /** Everyone, on a port without a login. */
+    private final class SharedVisitor implements Visitor {
+        @Override
+        public Admin admin() {
+            return BrokerHttp.this.admin();
+        }
 
-            @Override
-            public String name() {
-                return "";
+        @Override
+        public Map<String, String> clientProperties() {
+            Admin unused = admin(); // refuses while the cluster cannot be read
+            return clientProperties;
+        }
+
+        @Override
+        public String name() {
+            return "";
+        }
+    }
+
+    /** As the broker's listeners are now, which may change while it runs. */
+    private LoginListener loginListener() {
+        Broker current = serving;
+        try {
+            return new LoginListener(settings(), current == null ? configured : current.advertised(), withLimits(credentials));
+        } catch (ConfigException e) {
+            if (current == null) {
+                throw e;
             }
-        };
-        return new Site(Stream.concat(
-                        Stream.of(new Route(SessionResource.PATH, false, 0, new SessionResource(config, "none"))),
-                        site.routes().stream()
-                                .map(route -> new Route(
-                                        route.path(),
-                                        route.isPublic(),
-                                        route.threads(),
-                                        query -> route.resource().get(query.from(shared)),
-                                        route.methods())))
-                .toList());
+            throw new HttpException(HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Settings settings() {
+        Broker current = serving;
+        return current == null ? settingsOfFile : current.security().settings();
+    }
+
+    private SecurityView security() {
+        Broker current = serving;
+        if (current == null) {
+            throw new HttpException(HttpResponseStatus.SERVICE_UNAVAILABLE, "the broker is starting");
+        }
+        return current.security();
     }
 
     /** What answers which address. */
@@ -147,12 +206,28 @@ public final class BrokerHttp implements AutoCloseable {
     /**
      * Opens the port.
      *
+     * @return null without an address in the configuration
+     * @throws IOException when the address cannot be bound
+     * @throws ConfigException if the port has no certificate for its TLS, or no listener for its login
+     */
+    public static @Nullable BrokerHttp open(BrokerConfig config) throws IOException {
+        return open(config.http(), config.network().advertised(), config.settings());
+    }
+
+    /**
+     * Opens a port that needs no settings of its broker: one without TLS and without a login.
+     *
      * @param advertised the configured listeners; a listener without a host gets its name when the broker has started
      * @return null without an address in the configuration
      * @throws IOException when the address cannot be bound
      */
     public static @Nullable BrokerHttp open(HttpConfig config, List<Endpoint> advertised) throws IOException {
-        return config.address() == null ? null : new BrokerHttp(config.address(), config, advertised);
+        return open(config, advertised, BrokerConfig.of(Map.of()).settings());
+    }
+
+    private static @Nullable BrokerHttp open(HttpConfig config, List<Endpoint> advertised, Settings settings)
+            throws IOException {
+        return config.address() == null ? null : new BrokerHttp(config.address(), config, advertised, settings);
     }
 
     private static Set<String> lowerCase(Stream<String> hosts) {
@@ -166,20 +241,21 @@ public final class BrokerHttp implements AutoCloseable {
 
     /** Opens the API: the broker now serves clients, and the API connects as one. */
     public void onStarted(Broker started) {
+        serving = started;
         names = lowerCase(
                 Stream.concat(names.stream(), started.advertised().stream().map(Endpoint::host)));
         history.start(started, InstantSource.system());
         try {
             connect(started);
         } catch (ConfigException e) {
-            noAccess =
-                    "the console and the API cannot read this cluster; moldau.http.client.config must name the client properties for one of its listeners";
+            noAccess = (hasLogin ? "/metrics cannot read the lag of groups" : "the console and the API cannot read this cluster")
+                    + "; moldau.http.client.config must name the client properties for one of its listeners";
             LoggerFactory.getLogger(BrokerHttp.class).warn("{}: {}", noAccess, e.getMessage());
         }
     }
 
     private void connect(Broker started) {
-        Map<String, String> properties = new HashMap<>(credentials);
+        Map<String, String> properties = withLimits(credentials);
         String protocol =
                 credentials.getOrDefault("security.protocol", "PLAINTEXT").strip();
         properties.computeIfAbsent(
@@ -189,16 +265,6 @@ public final class BrokerHttp implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() -> new ConfigException("no listener uses " + protocol))
                         .hostAndPort());
-        properties.putAll(Map.of(
-                "client.id", "moldau-http",
-                "request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
-                "default.api.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
-                "allow.auto.create.topics", "false",
-                // Records may be deleted while they are read; reading then resumes at the log start offset.
-                "auto.offset.reset", "earliest",
-                "fetch.max.bytes", Integer.toString(FETCH_BYTES),
-                "max.partition.fetch.bytes", Integer.toString(FETCH_BYTES),
-                "moldau.max.decompressed.bytes", Integer.toString(MAX_DECOMPRESSED_BYTES)));
         clientProperties = Map.copyOf(properties);
         Admin client = ClusterAdmin.of(ClientConfig.of(clientProperties));
         admin = client;
@@ -211,6 +277,22 @@ public final class BrokerHttp implements AutoCloseable {
                         .found(),
                 MAX_WAIT_FOR_LAG,
                 InstantSource.system());
+    }
+
+    /** Client properties with the limits of all clients of this port. */
+    private static Map<String, String> withLimits(Map<String, String> file) {
+        Map<String, String> properties = new HashMap<>(file);
+        properties.putAll(Map.of(
+                "client.id", "moldau-http",
+                "request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
+                "default.api.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS),
+                "allow.auto.create.topics", "false",
+                // Records may be deleted while they are read; reading then resumes at the log start offset.
+                "auto.offset.reset", "earliest",
+                "fetch.max.bytes", Integer.toString(FETCH_BYTES),
+                "max.partition.fetch.bytes", Integer.toString(FETCH_BYTES),
+                "moldau.max.decompressed.bytes", Integer.toString(MAX_DECOMPRESSED_BYTES)));
+        return properties;
     }
 
     /** Reports that the broker is not ready any more. */
@@ -302,5 +384,7 @@ public final class BrokerHttp implements AutoCloseable {
             client.close();
         }
         port.close();
+        logins.close();
+        upkeep.close();
     }
 }

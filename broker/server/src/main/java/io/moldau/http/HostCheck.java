@@ -21,10 +21,21 @@ record HostCheck(Supplier<Set<String>> names) {
         if (header == null) {
             return true;
         }
-        String host = header.replaceFirst(":\\d*$", "").toLowerCase(Locale.ROOT);
-        return host.equals("localhost")
-                || NetUtil.isValidIpV4Address(host)
-                || (host.startsWith("[") && NetUtil.isValidIpV6Address(host))
-                || names.get().contains(host);
+        String host = withoutPort(header);
+        return host.equals("localhost") || isAddress(host) || names.get().contains(host);
+    }
+
+    /** Whether the header has a name other than those by which every machine knows itself. */
+    static boolean isRemoteName(String header) {
+        String host = withoutPort(header);
+        return !host.isEmpty() && !isAddress(host) && !("." + host).endsWith(".localhost");
+    }
+
+    private static String withoutPort(String header) {
+        return header.replaceFirst(":\\d*$", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isAddress(String host) {
+        return NetUtil.isValidIpV4Address(host) || (host.startsWith("[") && NetUtil.isValidIpV6Address(host));
     }
 }

@@ -2,13 +2,11 @@ package io.moldau.http;
 
 import io.moldau.admin.UnreachableException;
 import io.moldau.consumer.ConsumeException;
-import io.moldau.http.Site.Route;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.runtime.Background;
-import io.moldau.protocol.runtime.Loop;
 import io.moldau.report.NotFoundException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -24,14 +22,16 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -55,16 +55,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      */
     private static final int TIMEOUT_SECONDS = 60;
 
-    /** Allows scripts and styles from this origin only, and forbids framing. */
-    private static final String CONTENT_POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
-                    + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-
-    private final Site site;
-    private final HostCheck hosts;
-    private final Loop loop;
-    private final Map<Route, ? extends Background> threads;
+    private final Dispatcher dispatcher;
     private final PortLimits limits;
+    private final BodyLimit bodies;
 
     private @Nullable Channel channel;
     private boolean busy;
@@ -76,12 +69,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private @Nullable ScheduledFuture<?> timeout;
 
-    HttpConnection(Site site, HostCheck hosts, Loop loop, Map<Route, ? extends Background> threads, PortLimits limits) {
-        this.site = site;
-        this.hosts = hosts;
-        this.loop = loop;
-        this.threads = threads;
+    HttpConnection(Dispatcher dispatcher, PortLimits limits, BodyLimit bodies) {
+        this.dispatcher = dispatcher;
         this.limits = limits;
+        this.bodies = bodies;
     }
 
     @Override
@@ -156,68 +147,40 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         busy = true;
         restartTimeout(context);
         ResponseOptions options = ResponseOptions.of(request);
-        try {
-            check(request);
-            Query query = Query.parse(request.uri())
-                    .with(
-                            request.method().equals(HttpMethod.HEAD) ? "GET" : request.method().name(),
-                            request.content().toString(StandardCharsets.UTF_8));
-            Route route = site.find(query);
-            checkHost(route, request.headers().get(HttpHeaderNames.HOST));
-            if (!route.methods().contains(query.method())) {
-                String allowed = String.join(", ", route.methods());
-                FullHttpResponse refusal = encode(
-                        Reply.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "possible here: " + allowed), options);
-                refusal.headers().set(HttpHeaderNames.ALLOW, allowed);
-                send(context, options, refusal, null);
-                return;
-            }
-            Background own = threads.get(route);
-            if (own != null) {
-                own.run(
-                        () -> response(route, query, options),
-                        loop,
-                        (response, error) -> send(context, options, response, error));
-            } else {
-                send(context, options, response(route, query, options), null);
-            }
-        } catch (HttpException e) {
-            send(context, options, null, e);
-        }
+        Sender sender = new Sender(
+                request.headers(),
+                context.channel().remoteAddress() instanceof InetSocketAddress peer
+                        ? peer.getAddress().getHostAddress()
+                        : "",
+                context.pipeline().get(SslHandler.class) != null);
+        int bodyBytes = request.content().readableBytes();
+        CompletableFuture.completedFuture(request)
+                .thenCompose(sent -> dispatcher.answer(query(sent), sender, reply -> encode(reply, options)))
+                .exceptionally(failure -> encode(reply(failure), options))
+                .thenAccept(response -> {
+                    bodies.answered(bodyBytes);
+                    dispatcher.rules().protect(response.headers(), response.status(), sender);
+                    send(context, options, response);
+                })
+                .exceptionally(failure -> {
+                    LOG.error("cannot send a response", failure);
+                    context.close();
+                    return null;
+                });
     }
 
-    private void check(FullHttpRequest request) {
+    private static Query query(FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
             boolean tooLong = request.decoderResult().cause() instanceof TooLongFrameException;
             throw new HttpException(
                     tooLong ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE : HttpResponseStatus.BAD_REQUEST,
                     tooLong ? "the address or the headers are too long" : "this is not an HTTP request");
         }
-        if ("cross-site".equals(request.headers().get("sec-fetch-site"))
-                && !"navigate".equals(request.headers().get("sec-fetch-mode"))) {
-            throw new HttpException(
-                    HttpResponseStatus.FORBIDDEN,
-                    "pages of other sites may link to this one, and not load parts of it");
+        if (!ByteBufUtil.isText(request.content(), StandardCharsets.UTF_8)) {
+            throw HttpException.badRequest("the body is not UTF-8");
         }
-    }
-
-    private void checkHost(Route route, @Nullable String host) {
-        if (!route.isPublic() && !hosts.accepts(host)) {
-            throw new HttpException(
-                    HttpResponseStatus.MISDIRECTED_REQUEST,
-                    "this broker is not known as " + host
-                            + ": use its address or its name in advertised.listeners, or add"
-                            + " this one to moldau.http.names");
-        }
-    }
-
-    /** Asks the resource and writes its reply, on any thread; an exception of the resource becomes a reply, too. */
-    private static FullHttpResponse response(Route route, Query query, ResponseOptions options) {
-        try {
-            return encode(route.resource().get(query), options);
-        } catch (RuntimeException e) {
-            return encode(reply(e), options);
-        }
+        HttpMethod method = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
+        return Query.parse(request.uri()).with(method.name(), request.content().toString(StandardCharsets.UTF_8));
     }
 
     private static FullHttpResponse encode(Reply reply, ResponseOptions options) {
@@ -232,12 +195,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
-                .set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING)
-                .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, CONTENT_POLICY)
-                .set("x-content-type-options", "nosniff")
-                .set("referrer-policy", "no-referrer")
-                .set("cross-origin-resource-policy", "same-origin");
+                .set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING);
+        reply.headers().forEach(response.headers()::set);
         if (options.compressed()) {
             response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
         }
@@ -262,7 +221,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof HttpException e) {
-            return Reply.error(e.status(), e.getMessage());
+            return e.reply();
         }
         if (cause instanceof NotFoundException) {
             return Reply.error(HttpResponseStatus.NOT_FOUND, cause.getMessage());
@@ -293,14 +252,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         };
     }
 
-    private void send(
-            ChannelHandlerContext context,
-            ResponseOptions options,
-            @Nullable FullHttpResponse found,
-            @Nullable Throwable error) {
-        FullHttpResponse response = found != null
-                ? found
-                : encode(reply(error == null ? new IllegalStateException("no response") : error), options);
+    private void send(ChannelHandlerContext context, ResponseOptions options, FullHttpResponse response) {
         int size = response.content().readableBytes();
         if (!limits.addPending(size)) {
             context.close();

@@ -3,6 +3,7 @@ package io.moldau.http;
 import io.moldau.broker.StartupException;
 import io.moldau.config.HostPort;
 import io.moldau.http.Site.Route;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.netty.bootstrap.ServerBootstrap;
@@ -17,8 +18,12 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,41 +40,38 @@ public final class HttpPort implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final int MAX_BODY_BYTES = 1 << 20;
 
-    /** For one route of the site. */
-    private static final int MAX_WAITING_REQUESTS = 64;
+    /** How many visitors it takes to occupy all threads of a route. */
+    private static final int SHARES_OF_ROUTE = 3;
 
     private final NettyLoopGroup loops;
-    private final Map<Route, BackgroundThreads> threads;
+    private final List<BackgroundThreads> threads = new ArrayList<>();
+    private final Gate gate;
     private final Channel listener;
     private final HostPort address;
 
-    private HttpPort(NettyLoopGroup loops, Map<Route, BackgroundThreads> threads, Channel listener, HostPort address) {
-        this.loops = loops;
-        this.threads = threads;
-        this.listener = listener;
-        this.address = address;
-    }
-
-    /**
-     * Listens at an address.
-     *
-     * @param wanted port 0 takes a free one
-     * @param hosts guards the routes that are not public
-     * @throws IOException when the address cannot be bound
-     * @throws StartupException when the host has no address
-     */
-    static HttpPort open(HostPort wanted, HostCheck hosts, Site site) throws IOException {
-        InetSocketAddress socket = new InetSocketAddress(wanted.host(), wanted.port());
-        if (socket.isUnresolved()) {
-            throw new StartupException("moldau.http.host=" + wanted.host() + ": there is no such host");
+    private HttpPort(
+            HostPort wanted,
+            InetSocketAddress socket,
+            BrowserRules rules,
+            Site site,
+            Function<Loop, Gate> gates,
+            @Nullable PortCertificates certificates)
+            throws IOException {
+        this.loops = new NettyLoopGroup("http", 1, (where, cause) -> LOG.error("defect on {}", where, cause));
+        Loop loop = loops.loops().get(0);
+        this.gate = gates.apply(loop);
+        Map<Route, RouteThreads> ofRoutes = new HashMap<>();
+        for (Route route : site.routes()) {
+            if (route.threads() > 0) {
+                BackgroundThreads own = new BackgroundThreads(
+                        "http-" + route.path().get(0),
+                        route.threads() * (rules.protection().hasLogin() ? SHARES_OF_ROUTE : 1),
+                        RouteThreads.MAX_WAITING);
+                threads.add(own);
+                ofRoutes.put(route, new RouteThreads(own, route.threads(), loop));
+            }
         }
-        NettyLoopGroup loops = new NettyLoopGroup("http", 1, (where, cause) -> LOG.error("defect on {}", where, cause));
-        Map<Route, BackgroundThreads> threads = site.routes().stream()
-                .filter(route -> route.threads() > 0)
-                .collect(Collectors.toMap(
-                        route -> route,
-                        route -> new BackgroundThreads(
-                                "http-" + route.path().get(0), route.threads(), MAX_WAITING_REQUESTS)));
+        Dispatcher dispatcher = new Dispatcher(site, rules, gate, ofRoutes);
         PortLimits limits = new PortLimits();
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.eventLoops())
@@ -78,29 +80,58 @@ public final class HttpPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        serve(
-                                channel.pipeline(),
-                                new HttpConnection(site, hosts, loops.loopOf(channel.eventLoop()), threads, limits));
+                        if (certificates != null) {
+                            channel.pipeline().addLast(new OptionalTls(certificates.tls(), loop));
+                        }
+                        serve(channel.pipeline(), dispatcher, limits);
                     }
                 })
                 .bind(socket)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             loops.close();
-            threads.values().forEach(BackgroundThreads::close);
+            threads.forEach(BackgroundThreads::close);
             throw failure(wanted, bound.cause());
         }
-        int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-        return new HttpPort(loops, threads, bound.channel(), new HostPort(wanted.host(), port));
+        this.listener = bound.channel();
+        this.address = new HostPort(wanted.host(), ((InetSocketAddress) listener.localAddress()).getPort());
+        if (certificates != null) {
+            certificates.keepCurrent(loop);
+        }
+    }
+
+    /**
+     * Listens at an address.
+     *
+     * @param wanted port 0 takes a free one
+     * @param gates makes the gate for the port's loop
+     * @param certificates null without TLS
+     * @throws IOException when the address cannot be bound
+     * @throws StartupException when the host has no address
+     */
+    static HttpPort open(
+            HostPort wanted,
+            BrowserRules rules,
+            Site site,
+            Function<Loop, Gate> gates,
+            @Nullable PortCertificates certificates)
+            throws IOException {
+        InetSocketAddress socket = new InetSocketAddress(wanted.host(), wanted.port());
+        if (socket.isUnresolved()) {
+            throw new StartupException("moldau.http.host=" + wanted.host() + ": there is no such host");
+        }
+        return new HttpPort(wanted, socket, rules, site, gates, certificates);
     }
 
     /** Sets up a connection to answer requests. */
-    static void serve(ChannelPipeline pipeline, HttpConnection connection) {
+    static void serve(ChannelPipeline pipeline, Dispatcher dispatcher, PortLimits limits) {
+        BodyLimit bodies = new BodyLimit(limits);
         pipeline.addLast(new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)))
+                .addLast(bodies)
                 .addLast(new HttpObjectAggregator(MAX_BODY_BYTES, true))
-                .addLast(connection);
+                .addLast(new HttpConnection(dispatcher, limits, bodies));
     }
 
     private static IOException failure(HostPort wanted, Throwable cause) {
@@ -118,7 +149,9 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         listener.close().awaitUninterruptibly();
+        // While the loop runs: a session closes its client after its last request.
+        threads.forEach(BackgroundThreads::close);
+        listener.eventLoop().submit(gate::close).awaitUninterruptibly();
         loops.close();
-        threads.values().forEach(BackgroundThreads::close);
     }
 }

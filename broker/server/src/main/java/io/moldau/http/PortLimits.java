@@ -1,17 +1,20 @@
 package io.moldau.http;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Limits the connections of a port, and their unsent bytes. On the port's loop. */
+/** Limits the connections of a port, their large bodies and their unsent bytes. On the port's loop. */
 final class PortLimits {
 
     private static final int MAX_CONNECTIONS = 256;
     private static final long MAX_PENDING_BYTES = 128 << 20;
+    private static final int MAX_LARGE_BODIES = 16;
 
     /** In the order in which they opened or had their last answer. */
     private final Set<HttpConnection> open = new LinkedHashSet<>();
 
+    private final Set<BodyLimit> largeBodies = new HashSet<>();
     private long pendingBytes;
 
     /**
@@ -37,6 +40,15 @@ final class PortLimits {
 
     void closed(HttpConnection connection) {
         open.remove(connection);
+    }
+
+    /** Lets a connection hold a large body, if there is room for it. */
+    boolean addLargeBody(BodyLimit connection) {
+        return largeBodies.contains(connection) || (largeBodies.size() < MAX_LARGE_BODIES && largeBodies.add(connection));
+    }
+
+    void removeLargeBody(BodyLimit connection) {
+        largeBodies.remove(connection);
     }
 
     /** Counts an answer that its client has yet to read, if there is room for it. */

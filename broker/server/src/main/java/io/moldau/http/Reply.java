@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * An answer whose body is written when its connection is known.
  *
  * @param missing the ids of the brokers whose part of the answer is missing
+ * @param headers besides those of every response
  */
-record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integer> missing) {
+record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integer> missing, Map<String, String> headers) {
 
     private static final String JSON = "application/json; charset=utf-8";
 
@@ -23,6 +25,10 @@ record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integ
     @FunctionalInterface
     interface Body {
         void writeTo(OutputStream out) throws IOException;
+    }
+
+    Reply(HttpResponseStatus status, String contentType, Body body, Set<Integer> missing) {
+        this(status, contentType, body, missing, Map.of());
     }
 
     static Reply ok(String contentType, Body body) {
@@ -44,7 +50,14 @@ record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integ
 
     /** A copy of this reply that names the brokers that did not contribute to it. */
     Reply without(Set<Integer> brokers) {
-        return new Reply(status, contentType, body, brokers);
+        return new Reply(status, contentType, body, brokers, headers);
+    }
+
+    /** A copy of this reply with one more header. */
+    Reply with(String header, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return new Reply(status, contentType, body, missing, all);
     }
 
     static Reply json(Object value) {

@@ -11,8 +11,8 @@ record Site(List<Route> routes) {
      * Maps a path prefix to a resource.
      *
      * @param path the first parts of its addresses, {@link #ANY} for any; empty for everything that no other route has
-     * @param isPublic whether it answers under any host name: what a page on the web may learn from it does no harm
-     * @param threads how many requests it answers at the same time, on threads of its own, so that slow answers hold up
+     * @param isPublic whether it answers under any host name, without TLS and without a login: what a page on the web may learn from it does no harm
+     * @param threads how many requests it answers of one visitor at the same time, on threads of its own, so that slow answers hold up
      *     no other route; 0 when no answer waits or takes long
      * @param methods those that reach the resource
      */
@@ -31,6 +31,11 @@ record Site(List<Route> routes) {
                     threads,
                     resource,
                     Stream.concat(methods.stream(), Stream.of(further)).toList());
+        }
+
+        /** Whether its requests need a login, if the port has one. The console's files, which show the login, do not. */
+        boolean needsVisitor() {
+            return !isPublic && !path.isEmpty();
         }
 
         private boolean has(List<String> wanted) {

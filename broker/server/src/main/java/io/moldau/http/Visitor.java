@@ -14,24 +14,25 @@ interface Visitor {
     Visitor NOBODY = new Visitor() {
         @Override
         public Admin admin() {
-            throw refusal();
+            throw unknown();
         }
 
         @Override
         public Map<String, String> clientProperties() {
-            throw refusal();
+            throw unknown();
         }
 
         @Override
         public String name() {
-            throw refusal();
-        }
-
-        private HttpException refusal() {
-            return new HttpException(
-                    HttpResponseStatus.UNAUTHORIZED, "log in first, at /api/v1/session or with HTTP Basic");
+            throw unknown();
         }
     };
+
+    /** The refusal of a request that needs a visitor and has none. */
+    static HttpException unknown() {
+        return new HttpException(
+                HttpResponseStatus.UNAUTHORIZED, "log in first, at /api/v1/session or with HTTP Basic");
+    }
 
     /**
      * A client that acts as this visitor. The port owns it and closes it when the session ends, so work that outlives a

@@ -106,7 +106,7 @@ final class LocalBroker implements RunningBroker {
         if (hasTls(config)) {
             CipherWarmUp.start();
         }
-        BrokerHttp http = BrokerHttp.open(config.http(), config.network().advertised());
+        BrokerHttp http = BrokerHttp.open(config);
         try {
             return start(config, http);
         } catch (IOException | RuntimeException e) {

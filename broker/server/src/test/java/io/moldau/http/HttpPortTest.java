@@ -2,15 +2,14 @@ package io.moldau.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
+import io.moldau.config.HttpConfig.Protection;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.http.Site.Route;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
-import io.moldau.sim.runtime.Timeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+
 class HttpPortTest {
 
     private final CompletableFuture<Void> slow = new CompletableFuture<>();
@@ -39,7 +39,7 @@ class HttpPortTest {
 
     @BeforeEach
     void open() throws IOException {
-        port = HttpPort.open(
+        port = open(
                 new HostPort("localhost", 0),
                 new HostCheck(() -> Set.of("console.example")),
                 new Site(List.of(
@@ -60,6 +60,14 @@ class HttpPortTest {
                             throw new IllegalStateException("a secret");
                         }))));
         wire = new Wire(port.address().port());
+    }
+
+    private static HttpPort open(HostPort address, HostCheck hosts, Site site) throws IOException {
+        return HttpPort.open(address, new BrowserRules(hosts, Protection.NONE), site, loop -> withoutLogin(), null);
+    }
+
+    private static Gate withoutLogin() {
+        return new Gate(new HttpConfig(null, List.of(), true, null), new FakeLogin.FakeAccount(""), "token", null);
     }
 
     @AfterEach
@@ -246,20 +254,18 @@ class HttpPortTest {
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {
-                HttpPort.serve(
-                        channel.pipeline(),
-                        new HttpConnection(
-                                site, new HostCheck(Set::of), new Timeline().loop("http"), Map.of(), limits));
+                BrowserRules rules = new BrowserRules(new HostCheck(Set::of), Protection.NONE);
+                HttpPort.serve(channel.pipeline(), new Dispatcher(site, rules, withoutLogin(), Map.of()), limits);
             }
         });
     }
 
     @Test
     void anAddressInUseIsNamed() {
-        assertThatThrownBy(() -> HttpPort.open(
+        assertThatThrownBy(() -> open(
                         new HostPort("no-such-host.invalid", 0), new HostCheck(Set::of), new Site(List.of())))
                 .hasMessage("moldau.http.host=no-such-host.invalid: there is no such host");
-        assertThatThrownBy(() -> HttpPort.open(port.address(), new HostCheck(Set::of), new Site(List.of())))
+        assertThatThrownBy(() -> open(port.address(), new HostCheck(Set::of), new Site(List.of())))
                 .isInstanceOf(BindException.class)
                 .hasMessageContaining(
                         "moldau.http.port at localhost:" + port.address().port());

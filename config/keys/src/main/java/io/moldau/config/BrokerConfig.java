@@ -76,7 +76,7 @@ public record BrokerConfig(
                 GroupConfig.of(settings),
                 RulesConfig.of(settings),
                 TransactionConfig.of(settings),
-                HttpConfig.of(settings),
+                HttpConfig.of(settings, validation),
                 validation.warnings());
     }
 

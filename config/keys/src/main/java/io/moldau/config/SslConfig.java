@@ -79,6 +79,33 @@ public record SslConfig(
                         : ClientAuth.NONE);
     }
 
+    /**
+     * The TLS settings of the HTTP port, which asks for no certificates: those of the first listener with TLS, with the
+     * port's own key store if it has one.
+     */
+    public static SslConfig ofHttpPort(Settings broker) {
+        Settings settings = NetworkConfig.of(broker, new ConfigValidation()).listeners().stream()
+                .filter(listener -> listener.security().hasTls())
+                .findFirst()
+                .map(listener -> broker.ofListener(listener.listener()))
+                .orElse(broker);
+        SslConfig base = of(settings, ClientAuth.NONE);
+        String own = "moldau.http.ssl.keystore";
+        String location = text(broker, own + ".location");
+        return location == null
+                ? base
+                : base.withStores(
+                        new Store(
+                                own,
+                                broker.getString(own + ".type"),
+                                location,
+                                broker.findString(own + ".password"),
+                                null,
+                                broker.findString("moldau.http.ssl.key.password"),
+                                null),
+                        base.trustStore);
+    }
+
     private static SslConfig of(Settings settings, ClientAuth clientAuth) {
         return new SslConfig(
                 store(settings, "ssl.keystore", text(settings, "ssl.keystore.key"), "ssl.keystore.certificate.chain"),
@@ -111,9 +138,13 @@ public record SslConfig(
 
     /** A copy with the key store and trust store of {@code other}: nothing else changes while a listener is open. */
     public SslConfig withStoresOf(SslConfig other) {
+        return withStores(other.keyStore, other.trustStore);
+    }
+
+    private SslConfig withStores(Store keys, Store trusted) {
         return new SslConfig(
-                other.keyStore,
-                other.trustStore,
+                keys,
+                trusted,
                 protocol,
                 protocols,
                 cipherSuites,

@@ -70,6 +70,15 @@ public final class ClusterAdmin implements Admin {
                 });
     }
 
+    /**
+     * Completes when a broker has accepted this client; needs no ACL. Fails with SASL_AUTHENTICATION_FAILED if it
+     * refuses the credentials.
+     */
+    public CompletableFuture<Void> connect() {
+        MetadataRequest nothing = MetadataRequest.builder().topics(List.of()).build();
+        return router.sendToAny(nothing, MetadataResponse.class).thenAccept(answer -> {});
+    }
+
     @Override
     public CompletableFuture<List<TopicDescription>> topics() {
         return metadata().thenApply(ClusterAdmin::topics);

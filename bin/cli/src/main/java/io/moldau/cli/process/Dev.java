@@ -5,6 +5,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Feature;
+import io.moldau.config.HttpConfig;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.server.BrokerLauncher;
@@ -65,6 +66,8 @@ public final class Dev implements Callable<Integer> {
 
     @Option(names = "--override", paramLabel = "<key=value>", description = "Sets a broker key; may be repeated")
     private List<String> overrides = new ArrayList<>();
+
+    private boolean hasHttps;
 
     @Option(names = "--secure", description = "With TLS, SCRAM and ACLs; writes the properties that a client needs")
     private boolean secure;
@@ -179,7 +182,6 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty(
                 "listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://localhost:" + (port == 0 ? 0 : port + id));
         properties.setProperty("moldau.http.port", Integer.toString(httpPort(id)));
-        properties.setProperty("moldau.http.actions.enable", "true");
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty(Feature.GROUPS.key(), "1");
@@ -199,6 +201,12 @@ public final class Dev implements Callable<Integer> {
         } else if (!zooKeeper.isEmpty()) {
             properties.setProperty("zookeeper.connect", zooKeeper);
         }
+        HttpConfig http = BrokerConfig.of(properties, overrides).http();
+        // An override may open the port to other machines, which must not be able to change the cluster unasked.
+        properties.setProperty(
+                "moldau.http.actions.enable",
+                Boolean.toString(http.protection().hasLogin() || !http.isExposed()));
+        hasHttps = http.protection().hasTls();
         return BrokerConfig.of(properties, overrides);
     }
 
@@ -226,7 +234,8 @@ public final class Dev implements Callable<Integer> {
         if (security != null) {
             out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
         }
-        out.println("  http://" + running.get(0).http() + " shows the cluster in a browser");
+        out.println((hasHttps ? "  https://" : "  http://") + running.get(0).http() + " shows the cluster in a browser"
+                + (security == null ? "" : "; " + security.login()));
         out.println("Ctrl-C stops it; its log files are in " + BrokerRun.logDirectory(console));
     }
 }

@@ -90,7 +90,7 @@ final class DevSecurity {
         }
     }
 
-    /** The settings of a broker with one listener, SASL_SSL. The console has no login, so it shows no records. */
+    /** The settings of a broker with one listener, SASL_SSL. Its console has TLS and a login. */
     Map<String, String> brokerSettings() {
         Map<String, String> settings = new HashMap<>();
         settings.put("ssl.truststore.type", "PEM");
@@ -105,7 +105,8 @@ final class DevSecurity {
         settings.put("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer");
         settings.put("super.users", Principal.user(USER).toString());
         settings.put("moldau.http.client.config", consoleFile().toString());
-        settings.put("moldau.http.messages.enable", "false");
+        settings.put("moldau.http.ssl.enable", "true");
+        settings.put("moldau.http.login.enable", "true");
         return settings;
     }
 
@@ -120,12 +121,17 @@ final class DevSecurity {
                 "bootstrap.servers=" + first.advertised().get(0).hostAndPort() + "\n" + clientProperties());
     }
 
+    /** Tells how to log in to the console. */
+    String login() {
+        return "log in as " + USER + " with the password in " + directory.resolve("password");
+    }
+
     /** The client properties for Moldau's commands, Kafka's tools, kafka-clients and kcat. */
     Path clientFile() {
         return directory.resolve("client.properties");
     }
 
-    /** The web console's client properties. They omit the address, which is not known before the start. */
+    /** The client properties with which /metrics reads the lag. They omit the address, which is not known before the start. */
     private Path consoleFile() {
         return directory.resolve("console.properties");
     }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.security.auth.x500.X500Principal;
@@ -27,10 +28,11 @@ import org.slf4j.event.Level;
  * ones will accept them, too. Any thread may {@link #get}; the other methods block, and one thread at a time calls
  * them.
  */
-final class ListenerCertificates implements Supplier<TlsContext> {
+public final class ListenerCertificates implements Supplier<TlsContext> {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerCertificates.class);
 
-    private final Endpoint listener;
+    private final String listener;
+    private final Function<Settings, SslConfig> stores;
     private final boolean isInterBroker;
     private final SecurityPort files;
     private final Clock clock;
@@ -41,12 +43,42 @@ final class ListenerCertificates implements Supplier<TlsContext> {
 
     /** @throws ConfigException if the stores cannot be used */
     ListenerCertificates(Endpoint listener, boolean isInterBroker, Settings broker, SecurityPort files, Clock clock) {
+        this(
+                listener.listener(),
+                settings -> SslConfig.ofListener(settings, listener),
+                TlsContext.Engine.of(broker, listener),
+                isInterBroker,
+                broker,
+                files,
+                clock);
+    }
+
+    /**
+     * The certificates of the HTTP port, which the log calls the listener {@code http}. Blocks.
+     *
+     * @throws ConfigException if the key store cannot be used
+     */
+    public static ListenerCertificates ofHttpPort(Settings broker, SecurityPort files, Clock clock) {
+        ListenerCertificates loaded = new ListenerCertificates(
+                "http", SslConfig::ofHttpPort, TlsContext.Engine.JDK, false, broker, files, clock);
+        loaded.logCertificates();
+        return loaded;
+    }
+
+    private ListenerCertificates(
+            String listener,
+            Function<Settings, SslConfig> stores,
+            TlsContext.Engine engine,
+            boolean isInterBroker,
+            Settings broker,
+            SecurityPort files,
+            Clock clock) {
         this.listener = listener;
+        this.stores = stores;
         this.isInterBroker = isInterBroker;
         this.files = files;
         this.clock = clock;
-        this.current =
-                TlsContext.load(SslConfig.ofListener(broker, listener), TlsContext.Engine.of(broker, listener), files);
+        this.current = TlsContext.load(stores.apply(broker), engine, files);
         requireUsable(current);
     }
 
@@ -59,7 +91,7 @@ final class ListenerCertificates implements Supplier<TlsContext> {
      * Loads the key and trust stores that these settings name if they have changed and can be used; otherwise logs why
      * not.
      */
-    void reload(Settings broker) {
+    public void reload(Settings broker) {
         try {
             TlsContext next = verified(broker);
             if (next != current) {
@@ -69,7 +101,7 @@ final class ListenerCertificates implements Supplier<TlsContext> {
             problems = List.of();
         } catch (ConfigException e) {
             if (!e.problems().equals(problems)) {
-                LOG.error("listener {} keeps its present certificates: {}", listener.listener(), e.getMessage());
+                LOG.error("listener {} keeps its present certificates: {}", listener, e.getMessage());
             }
             problems = e.problems();
         }
@@ -81,13 +113,13 @@ final class ListenerCertificates implements Supplier<TlsContext> {
      * @throws ConfigException if it would keep the current one because of a problem
      */
     TlsContext verified(Settings broker) {
-        TlsContext next = current.reload(SslConfig.ofListener(broker, listener), files);
+        TlsContext next = current.reload(stores.apply(broker), files);
         if (next == current) {
             return next;
         }
         requireUsable(next);
         if (!next.certificates().equals(current.certificates())) {
-            Settings own = broker.ofListener(listener.listener());
+            Settings own = broker.ofListener(listener);
             require(
                     next.certificates().stream().anyMatch(this::isValidNow),
                     "the new certificate has expired, or is not valid yet");
@@ -174,12 +206,16 @@ final class ListenerCertificates implements Supplier<TlsContext> {
 
     /** Logs the engine of the listener, and the certificates that it presents. */
     void log() {
-        LOG.info("listener {} uses {}", listener.listener(), current.engines());
+        LOG.info("listener {} uses {}", listener, current.engines());
+        logCertificates();
+    }
+
+    private void logCertificates() {
         for (X509Certificate certificate : current.certificates()) {
             LOG.atLevel(isValidNow(certificate) ? Level.INFO : Level.WARN)
                     .log(
                             "listener {} presents the certificate {} of {}, valid from {} to {}",
-                            listener.listener(),
+                            listener,
                             certificate.getSerialNumber().toString(16),
                             certificate.getSubjectX500Principal(),
                             certificate.getNotBefore().toInstant(),

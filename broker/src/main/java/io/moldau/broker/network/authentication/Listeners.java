@@ -176,6 +176,11 @@ public final class Listeners {
         opened.logCertificates();
     }
 
+    /** The settings from which the certificates were loaded last, with their passwords decrypted. */
+    public Settings settings() {
+        return decrypted;
+    }
+
     public boolean hasCertificates() {
         return !certificates.isEmpty();
     }

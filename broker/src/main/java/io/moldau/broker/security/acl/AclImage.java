@@ -88,6 +88,14 @@ public final class AclImage {
         return all().map(Map.Entry::getKey);
     }
 
+    /** Whether a decision for a principal may depend on its host. Visits all patterns. */
+    public boolean dependsOnHost(String principal) {
+        return !config.superUsers().contains(principal)
+                && all().flatMap(each -> Stream.of(principal, AclEntry.ANY_PRINCIPAL)
+                                .flatMap(name -> each.getValue().byPrincipal().getOrDefault(name, List.of()).stream()))
+                        .anyMatch(acl -> !acl.entry().host().equals(AclEntry.ANY_HOST));
+    }
+
     /** The ACLs that a filter selects. */
     public List<AclBinding> list(AclFilter filter) {
         return all().filter(each -> filter.matches(each.getKey()))
