@@ -11,10 +11,10 @@ import io.moldau.controller.store.zookeeper.ZkEnsemble;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
 import io.moldau.report.Pause;
-import io.moldau.report.health.Check;
 import io.moldau.report.health.FactCollector;
 import io.moldau.report.health.Facts;
 import io.moldau.report.health.Finding;
+import io.moldau.report.health.HealthReport;
 import io.moldau.report.health.MachineFacts;
 import io.moldau.report.health.Severity;
 import io.moldau.report.health.ZooKeeperFacts;
@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
         description = {
             "Examines the cluster from this machine, as a client sees it. For each thing that is wrong,",
             "or will go wrong, it says what it is, why it matters and what to do. It changes nothing.",
+            "What is broken or degraded is what moldau cluster health reports; the rest is a risk.",
             "Advice names a safer setting, and does not count as a finding.",
             "Exit code: 0 without findings, 1 with findings or if the cluster cannot be reached."
         })
@@ -69,7 +70,7 @@ public final class Doctor extends ClusterCommand {
             ZkEnsemble ensemble = zooKeeper.ensemble(console);
             ZooKeeperFacts nodes = ensemble == null ? null : ZooKeeperReader.read(ensemble, clock.millis());
             MachineFacts machine = local ? new MachineReader(Path.of("/proc")).read(facts.directories()) : null;
-            List<Finding> findings = new ArrayList<>(Check.examine(facts.with(nodes, machine), Check.all()));
+            List<Finding> findings = new ArrayList<>(HealthReport.diagnose(facts.with(nodes, machine)));
             List<Finding> advice = findings.stream()
                     .filter(finding -> finding.severity() == Severity.ADVICE)
                     .toList();

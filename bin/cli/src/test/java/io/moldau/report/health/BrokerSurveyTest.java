@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Broker 3 has replicas, but is not in the metadata. */
 class BrokerSurveyTest implements ProbeAdmin {
@@ -66,6 +68,18 @@ class BrokerSurveyTest implements ProbeAdmin {
         answer("b2", 2, "c", List.of(), List.of(at(3, "b3")));
 
         assertThat(survey()).containsEntry(3, hosts.get("b3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TIMEOUT, it hangs", "REFUSED, it is down"})
+    void itIsDownOnlyIfItsLastAddressRefusesConnections(Probe.Reason reason, String state) {
+        hosts.put("b3", new Probe.Failed(reason, ""));
+        answer("b2", 2, "c", List.of(), List.of(at(3, "b3")));
+        cluster.probes.putAll(survey());
+
+        assertThat(Check.examine(cluster.facts(), HealthReport.CHECKS))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.problem()).contains("broker 3 is not in the ISR, " + state));
     }
 
     @Test

@@ -172,7 +172,11 @@ class FaultsTest {
                 failed(EndpointCheck.UNKNOWN_HOST, Reason.UNKNOWN_HOST, "a name that cannot be resolved", "resolve"),
                 failed(EndpointCheck.CONNECTION_REFUSED, Reason.REFUSED, "a port that is closed", "no process"),
                 failed(EndpointCheck.NO_ANSWER, Reason.TIMEOUT, "a firewall, or a broker that hangs", "in time"),
-                failed(EndpointCheck.NO_BROKER, Reason.NO_BROKER, "a listener with TLS", "in plain text"),
+                failed(
+                        EndpointCheck.NO_BROKER,
+                        Reason.NO_BROKER,
+                        "a listener with TLS",
+                        "wants another security.protocol"),
                 fault(
                         EndpointCheck.OTHER_BROKER,
                         "two brokers advertise one address",
@@ -460,6 +464,47 @@ class FaultsTest {
             assertThat(finding.problem()).contains(fault.words());
             TABLE.row(fault.name(), finding.problem(), finding.remedy());
         });
+    }
+
+    /** The health of a cluster is judged on fewer facts than the doctor collects. */
+    @ParameterizedTest
+    @MethodSource("faults")
+    void theDoctorCallsBrokenOrDegradedExactlyWhatHealthReports(Fault fault) {
+        DescribedCluster cluster = new DescribedCluster();
+        fault.plant().accept(cluster);
+        Facts all = cluster.facts();
+        Facts few = Facts.of(
+                all.now(),
+                all.cluster(),
+                all.probes(),
+                all.reassignments(),
+                all.laggingReplicas(),
+                all.directories(),
+                new ClusterSettings(all.settings().topics(), Map.of()),
+                all.quorum());
+
+        List<Finding> diagnosis = HealthReport.diagnose(all);
+
+        assertThat(diagnosis).hasSize(1);
+        assertThat(diagnosis.stream().filter(finding -> finding.severity().compareTo(Severity.RISK) < 0))
+                .containsExactlyElementsOf(Check.examine(few, HealthReport.CHECKS));
+    }
+
+    @Test
+    void findingsAndTheirAdviceNameTheUsersTopicsFirst() {
+        DescribedCluster cluster = new DescribedCluster();
+        for (String topic : List.of("__consumer_offsets", "__transaction_state", "__share_group_state", "orders")) {
+            cluster.topic(topic, List.of(1, 2, 3), List.of(1));
+        }
+        cluster.set("__consumer_offsets", "min.insync.replicas", "2");
+        cluster.set("orders", "min.insync.replicas", "3");
+        cluster.stop(3);
+
+        assertThat(Check.examine(cluster.facts(), HealthReport.CHECKS))
+                .extracting(finding -> finding.problem().substring(0, 9))
+                .containsExactly("orders-0:", "__consume", "orders-0,");
+        assertThat(Check.some(List.of("__a-0", "__a-1", "__a-2", "orders-0")))
+                .isEqualTo("orders-0, __a-0, __a-1 and 1 more");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class BrokerSurvey {
         this.admin = admin;
     }
 
-    /** The answer or failure of each live broker, and the answers of the others, by id. Blocks. */
+    /** The answer or failure of each live broker, and the answers and timeouts of the others, by id. Blocks. */
     static Map<Integer, Probe> of(ProbeAdmin admin, ClusterDescription cluster) {
         BrokerSurvey survey = new BrokerSurvey(admin);
         List<CompletableFuture<Probe>> live = survey.ask(cluster.brokers());
@@ -62,10 +62,17 @@ final class BrokerSurvey {
                 .filter(broker -> missed.contains(broker.id()))
                 .distinct()
                 .toList();
-        answers(ask(former))
+        List<CompletableFuture<Probe>> asked = ask(former);
+        answers(asked)
                 .filter(answer -> missed.contains(answer.broker()))
                 .filter(answer -> answer.cluster() == null || Objects.equals(answer.cluster(), cluster.id()))
                 .forEach(this::add);
+        // The port of a dead process refuses connections; that of one that hangs does not.
+        for (int i = 0; i < former.size(); i++) {
+            if (Futures.await(asked.get(i)) instanceof Probe.Failed failed && failed.reason() == Probe.Reason.TIMEOUT) {
+                probes.putIfAbsent(former.get(i).id(), failed);
+            }
+        }
     }
 
     /** Two processes may claim one id: the alarms of both count. */

@@ -49,7 +49,7 @@ public interface Check {
                     (severity, problem, effect, remedy) ->
                             all.add(new Finding(name, severity, problem, effect, remedy)));
         }
-        all.sort(Comparator.comparing(Finding::severity));
+        all.sort(Finding.ORDER);
         return all;
     }
 
@@ -58,9 +58,13 @@ public interface Check {
         void add(Severity severity, String problem, String effect, String remedy);
     }
 
-    /** The first few of many names: "orders-0, orders-1, orders-2 and 7 more". */
+    /** The first few of many names, internal topics last: "orders-0, orders-1, orders-2 and 7 more". */
     static String some(Collection<?> names) {
-        String first = names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "));
+        String first = names.stream()
+                .map(String::valueOf)
+                .sorted(Comparator.comparing(Finding::isInternal))
+                .limit(MAX_NAMES)
+                .collect(Collectors.joining(", "));
         return names.size() <= MAX_NAMES ? first : first + " and " + (names.size() - MAX_NAMES) + " more";
     }
 }

@@ -1,8 +1,6 @@
 package io.moldau.report.health;
 
 import static io.moldau.report.health.Check.some;
-import static io.moldau.report.health.Severity.BROKEN;
-import static io.moldau.report.health.Severity.DEGRADED;
 import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.admin.LogDirDescription;
@@ -22,7 +20,7 @@ enum DiskCheck implements Check {
                         directory.totalBytes() <= 0 ? 100 : directory.usableBytes() * 100 / directory.totalBytes();
                 if (directory.online() && freePercent < MIN_FREE_PERCENT) {
                     findings.add(
-                            freePercent < 1 ? BROKEN : DEGRADED,
+                            RISK,
                             where(directory) + ": " + freePercent + " % of the disk are free, "
                                     + gigabytes(directory.usableBytes()),
                             "a broker whose disk is full stops accepting records",
@@ -38,7 +36,7 @@ enum DiskCheck implements Check {
                 long hours = hoursUntilFull(directory, facts);
                 if (hours < FORECAST_HOURS) {
                     findings.add(
-                            DEGRADED,
+                            RISK,
                             where(directory) + ": at the rate of the last day the disk is full in " + hours
                                     + " hours, before retention deletes enough",
                             "a broker whose disk is full stops accepting records",

@@ -32,7 +32,7 @@ enum EndpointCheck implements Check {
                             .anyMatch(other -> !isLoopback(other.host()) && !WILDCARDS.contains(other.host()));
             if (isLoopback(broker.host()) && elsewhere) {
                 findings.add(
-                        BROKEN,
+                        Severity.RISK,
                         advertises(broker) + ", which is another machine for each client",
                         "clients on other machines reach the first broker, then fail with connection errors",
                         "set advertised.listeners of broker " + broker.id()
@@ -89,10 +89,10 @@ enum EndpointCheck implements Check {
             if (hasFailed(broker, facts, Reason.NO_BROKER)) {
                 findings.add(
                         BROKEN,
-                        advertises(broker) + ", where something answers that does not speak the protocol in plain text",
+                        advertises(broker)
+                                + ", where something answers that is no broker, or wants another security.protocol",
                         "clients here cannot use the partitions that broker " + broker.id() + " leads",
-                        "if that listener is encrypted, advertise the plain one as well; otherwise another program has"
-                                + " the port");
+                        "give that listener the same security protocol on all brokers, and advertise its own port; otherwise another program has the port");
             }
         }
     },
@@ -132,7 +132,7 @@ enum EndpointCheck implements Check {
                     && answered.aheadMs() != null
                     && Math.abs(answered.aheadMs()) > MAX_SKEW_MS + answered.roundTripMs()) {
                 findings.add(
-                        DEGRADED,
+                        Severity.RISK,
                         "the clock of broker " + broker.id() + " is " + Math.abs(answered.aheadMs()) / 1000 + " s "
                                 + (answered.aheadMs() > 0 ? "ahead of" : "behind") + " this machine's",
                         "retention, lag in seconds and lookups by time go by the timestamps of different clocks",

@@ -11,6 +11,7 @@ import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.PartitionLag;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * finds nothing.
  *
  * @param probes the answer of each live broker at its advertised address, and of each other broker that still
- *     runs, by id
+ *     runs or may hang, by id
  * @param reassignments those in progress
  * @param laggingReplicas the replicas outside of their ISR whose broker is alive
  * @param directories of the brokers that answer
@@ -124,10 +125,17 @@ public record Facts(
         return !isLive(broker) && probes.get(broker) instanceof Probe.Answered;
     }
 
+    /** Whether the broker is not registered, and its last address neither answers nor refuses a connection. */
+    boolean isSilent(int broker) {
+        return !isLive(broker) && probes.get(broker) instanceof Probe.Failed;
+    }
+
     /** Whether each broker has answered as Moldau does. */
     boolean isAllMoldau() {
         return !probes.isEmpty()
-                && probes.values().stream()
+                && probes.keySet().stream()
+                        .filter(id -> !isSilent(id))
+                        .map(probes::get)
                         .allMatch(probe -> probe instanceof Probe.Answered answered
                                 && answered.apis().containsKey((int) ApiKey.DESCRIBE_BROKER.id()));
     }
@@ -201,9 +209,11 @@ public record Facts(
         return ids.size();
     }
 
-    /** Every partition of every topic, in order. */
+    /** Every partition of every topic, in order; those of internal topics last, so that advice names one of the user's. */
     Map<TopicPartition, PartitionDescription> partitions() {
-        Map<TopicPartition, PartitionDescription> all = new TreeMap<>();
+        Map<TopicPartition, PartitionDescription> all =
+                new TreeMap<>(Comparator.comparing((TopicPartition name) -> Finding.isInternal(name.topic()))
+                        .thenComparing(Comparator.naturalOrder()));
         cluster.topics()
                 .forEach(topic -> topic.partitions()
                         .forEach(each -> all.put(new TopicPartition(topic.name(), each.partition()), each)));

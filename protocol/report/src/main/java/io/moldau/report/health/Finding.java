@@ -1,5 +1,6 @@
 package io.moldau.report.health;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,15 @@ import java.util.Map;
  * @param remedy what to do about it
  */
 public record Finding(String check, Severity severity, String problem, String effect, String remedy) {
+
+    /** The worst first, and of equal ones those about the user's own topics. */
+    static final Comparator<Finding> ORDER =
+            Comparator.comparing(Finding::severity).thenComparing(finding -> isInternal(finding.problem()));
+
+    /** Whether a text begins with the name of an internal topic. */
+    static boolean isInternal(String text) {
+        return text.startsWith("__");
+    }
 
     /** The findings as JSON values. */
     public static List<Map<String, Object>> maps(List<Finding> findings) {

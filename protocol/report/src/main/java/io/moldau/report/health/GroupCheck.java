@@ -1,6 +1,5 @@
 package io.moldau.report.health;
 
-import static io.moldau.report.health.Severity.DEGRADED;
 import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.report.PartitionLag;
@@ -16,7 +15,7 @@ enum GroupCheck implements Check {
             long lag = PartitionLag.sum(group.lags());
             if (group.grows() && waitingSeconds(group) > MAX_DOWNTIME.toSeconds()) {
                 findings.add(
-                        DEGRADED,
+                        RISK,
                         "group " + group.name() + " has no members, and its lag grows: " + lag + " records, the oldest"
                                 + " waits for " + text(waitingSeconds(group)),
                         "its application does not process them, and retention will delete them",

@@ -108,15 +108,13 @@ enum HealthCheck implements Check {
             missing.forEach(
                     (broker, partitions) -> findings.add(
                             DEGRADED,
-                            some(partitions) + ": broker " + broker + " is not in the ISR, "
-                                    + (facts.runsOutside(broker)
-                                            ? "it runs but is no member of the cluster"
-                                            : "it is down"),
+                            some(partitions) + ": broker " + broker + " is not in the ISR, " + "it "
+                                    + absence(broker, facts),
                             "these partitions have a copy less, and lose the next one sooner",
                             facts.runsOutside(broker)
                                     ? lookAt(broker, facts)
                                             + ", and check that the controller reaches its inter-broker listener"
-                                    : "start broker " + broker
+                                    : revive(broker, facts)
                                             + "; if it is gone for good, move the replicas of the partitions that have a leader to other brokers: moldau partition reassign"));
         }
     },
@@ -311,12 +309,12 @@ enum HealthCheck implements Check {
                             findings.add(
                                     DEGRADED,
                                     name + " is to move to broker " + broker + ", which "
-                                            + (stuck ? "copies no records" : "is down"),
+                                            + (stuck ? "copies no records" : absence(broker, facts)),
                                     "the reassignment does not end, and other changes of the partition wait for it",
                                     (stuck
                                                     ? "raise the replication throttle if there is one, "
                                                             + lookAt(broker, facts)
-                                                    : "start broker " + broker)
+                                                    : revive(broker, facts))
                                             + ", or cancel the move: moldau partition reassign --cancel");
                         }
                     }));
@@ -336,6 +334,21 @@ enum HealthCheck implements Check {
             }
             return replica.isStuck() ? STUCK : replica.isKeptOut() ? KEPT_OUT : CATCHING_UP;
         }
+    }
+
+    /** The state of a broker that is not registered. */
+    private static String absence(int broker, Facts facts) {
+        if (facts.runsOutside(broker)) {
+            return "runs but is no member of the cluster";
+        }
+        return facts.isSilent(broker) ? "hangs, or its machine cannot be reached" : "is down";
+    }
+
+    private static String revive(int broker, Facts facts) {
+        return facts.isSilent(broker)
+                ? "look at the machine of broker " + broker
+                        + ": if the process is there, end what pauses it, or kill it and start it again"
+                : "start broker " + broker;
     }
 
     private static String lookAt(int broker, Facts facts) {

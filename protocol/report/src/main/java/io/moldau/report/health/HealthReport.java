@@ -17,12 +17,19 @@ import java.util.stream.Stream;
 public record HealthReport(Verdict verdict, String summary, List<Finding> findings) {
 
     /**
-     * The rules of a healthy cluster. Includes only the endpoint checks for unreachable brokers: a dead broker remains the leader of its partitions
-     * until its ZooKeeper session expires, and a hanging broker even longer.
+     * The rules of a healthy cluster: only they can call it broken or degraded. They include the brokers' addresses, as
+     * a dead broker remains the leader of its partitions until its ZooKeeper session expires.
      */
     public static final List<Check> CHECKS = Stream.<Check>concat(
                     Stream.<Check>concat(Stream.of(HealthCheck.values()), Stream.of(QuorumCheck.values())),
-                    Stream.of(EndpointCheck.UNKNOWN_HOST, EndpointCheck.CONNECTION_REFUSED, EndpointCheck.NO_ANSWER))
+                    Stream.of(
+                            EndpointCheck.WILDCARD_ADDRESS,
+                            EndpointCheck.UNKNOWN_HOST,
+                            EndpointCheck.CONNECTION_REFUSED,
+                            EndpointCheck.NO_ANSWER,
+                            EndpointCheck.NO_BROKER,
+                            EndpointCheck.OTHER_BROKER,
+                            EndpointCheck.OTHER_CLUSTER))
             .toList();
 
     /** The health of a cluster, with its exit code. */
@@ -69,6 +76,26 @@ public record HealthReport(Verdict verdict, String summary, List<Finding> findin
         } catch (UnreachableException e) {
             return new HealthReport(Verdict.UNREACHABLE, String.valueOf(e.getMessage()), List.of());
         }
+    }
+
+    /**
+     * What all rules find, the worst first. What the rules of health do not find is a risk at most, so the broken and
+     * degraded findings are exactly those of a report on the same facts.
+     */
+    public static List<Finding> diagnose(Facts facts) {
+        List<Check> others =
+                Check.all().stream().filter(check -> !CHECKS.contains(check)).toList();
+        return Stream.concat(
+                        Check.examine(facts, CHECKS).stream(),
+                        Check.examine(facts, others).stream().map(HealthReport::asRisk))
+                .sorted(Finding.ORDER)
+                .toList();
+    }
+
+    private static Finding asRisk(Finding finding) {
+        return finding.severity() == Severity.ADVICE
+                ? finding
+                : new Finding(finding.check(), Severity.RISK, finding.problem(), finding.effect(), finding.remedy());
     }
 
     /** The whole report as JSON values. */

@@ -2,7 +2,6 @@ package io.moldau.report.health;
 
 import static io.moldau.report.health.Check.some;
 import static io.moldau.report.health.Severity.ADVICE;
-import static io.moldau.report.health.Severity.DEGRADED;
 import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.admin.Probe.Answered;
@@ -75,7 +74,7 @@ enum SetupCheck implements Check {
                             }
                         } else {
                             findings.add(
-                                    DEGRADED,
+                                    RISK,
                                     key + "=" + wanted + ", but there are " + brokers + " brokers: " + topic
                                             + " cannot be created",
                                     topic.equals("__consumer_offsets")
@@ -232,7 +231,7 @@ enum SetupCheck implements Check {
             List<Throttle> left = facts.settings().throttles();
             if (!left.isEmpty() && facts.reassignments().isEmpty()) {
                 findings.add(
-                        DEGRADED,
+                        RISK,
                         "replication is throttled, but no partition is moving: " + some(left),
                         "a replica that falls behind catches up slowly, or never",
                         "remove each: moldau config set --unset " + left.get(0).key() + " "
@@ -258,7 +257,7 @@ enum SetupCheck implements Check {
                 int all = preferred.getOrDefault(broker, partitions).size();
                 if (partitions.size() * 100 > all * MAX_IMBALANCE_PERCENT) {
                     findings.add(
-                            DEGRADED,
+                            RISK,
                             "broker " + broker + " is the preferred leader of " + all + " partitions, but others lead "
                                     + partitions.size() + " of them: " + some(partitions),
                             "the other brokers do its work",

@@ -8,7 +8,7 @@ public enum Severity {
     BROKEN(31),
     /** Everything works, but the next failure may stop it or lose records. */
     DEGRADED(33),
-    /** Everything works as it is set up, but the setup will cause trouble. */
+    /** The cluster serves its clients, but its setup or its state will cause trouble. */
     RISK(36),
     /** Nothing is wrong, but another setting would be safer. */
     ADVICE(32);
