@@ -24,6 +24,7 @@ final class MachineReader {
     private static final Pattern MEMORY = Pattern.compile("(?m)^MemTotal:\\s+(\\d+) kB");
     private static final Pattern NUMBER = Pattern.compile("^(\\d+)");
     private static final Pattern CONTROL_GROUP = Pattern.compile("(?m)^\\d+:(|memory):(/.*)$");
+    private static final Pattern HEAP_SHARE = Pattern.compile("-XX:MaxRAMPercentage=(\\d+(?:\\.\\d+)?)");
     private static final Pattern HEAP = Pattern.compile("-Xmx(\\d+)([kmgKMG]?)");
 
     /** The command lines of Kafka's and Moldau's brokers; arguments end with a zero byte. */
@@ -52,7 +53,7 @@ final class MachineReader {
         String temporary = System.getProperty("java.io.tmpdir");
         return new MachineFacts(
                 brokers(),
-                number(MEMORY, "meminfo", Long.MAX_VALUE >> 12) << 10,
+                memoryBytes(),
                 number(NUMBER, "sys/vm/max_map_count", Long.MAX_VALUE / 100),
                 here.stream()
                         .mapToLong(directory -> directory.replicas().size())
@@ -61,6 +62,10 @@ final class MachineReader {
                         .map(LogDirDescription::path)
                         .filter(path -> Path.of(path).startsWith(temporary))
                         .toList());
+    }
+
+    private long memoryBytes() {
+        return number(MEMORY, "meminfo", Long.MAX_VALUE >> 12) << 10;
     }
 
     private List<BrokerProcess> brokers() {
@@ -77,14 +82,15 @@ final class MachineReader {
     }
 
     private BrokerProcess broker(String pid) {
+        long limit = memoryLimit(pid);
         return new BrokerProcess(
                 Long.parseLong(pid),
                 openFiles(pid),
                 number(MAX_FILES, pid + "/limits", Long.MAX_VALUE / 100),
                 text(pid + "/maps").lines().count(),
                 number(SWAPPED, pid + "/status", 0) << 10,
-                heap(text(pid + "/cmdline")),
-                memoryLimit(pid));
+                heap(text(pid + "/cmdline"), Math.min(limit, memoryBytes())),
+                limit);
     }
 
     /** The lowest limit of the process's control group and those above it, in either version of control groups. */
@@ -110,9 +116,12 @@ final class MachineReader {
         }
     }
 
-    /** The last -Xmx counts, as it does for the JVM. */
-    private static long heap(String commandLine) {
+    /** The last -Xmx counts, as it does for the JVM; without one, the share of the memory that containers often name. */
+    private static long heap(String commandLine, long memoryBytes) {
         long bytes = 0;
+        for (Matcher share = HEAP_SHARE.matcher(commandLine); share.find(); ) {
+            bytes = (long) (memoryBytes * Double.parseDouble(share.group(1)) / 100);
+        }
         for (Matcher matcher = HEAP.matcher(commandLine); matcher.find(); ) {
             int shift = switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
                 case "k" -> 10;
