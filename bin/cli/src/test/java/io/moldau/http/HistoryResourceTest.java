@@ -118,7 +118,8 @@ class HistoryResourceTest {
     }
 
     @Test
-    void refusesTwoSubjects() {
+    void refusesTwoSubjectsAndAnUnknownBroker() {
+        assertThatThrownBy(() -> get("/history?broker=9")).hasMessageContaining("no broker 9");
         assertThatThrownBy(() -> get("/history?topic=orders&broker=1")).hasMessageContaining("only one");
     }
 }

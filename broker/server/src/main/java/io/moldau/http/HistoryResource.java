@@ -148,8 +148,12 @@ final class HistoryResource implements Resource, AutoCloseable {
         if (!describesCluster(admin)) {
             throw new HttpException(FORBIDDEN, "the history of a broker needs Describe on the cluster");
         }
+        List<Series> all = await(history().read(SeriesTable::series));
+        if (!all.isEmpty() && all.stream().noneMatch(series -> series.broker() == broker)) {
+            throw HttpException.notFound("the history has no broker " + broker + "; /api/v1/brokers lists them");
+        }
         Set<String> topics = topics(admin);
-        boolean seesAll = await(history().read(SeriesTable::series)).stream()
+        boolean seesAll = all.stream()
                 .allMatch(series ->
                         !series.measure().isRate() || series.broker() >= 0 || topics.contains(series.topic()));
         return reply(
