@@ -26,9 +26,12 @@ final class Explanation {
     /** One or more lines, without a stack trace. */
     static String of(Throwable failure) {
         Throwable cause = unwrap(failure);
+        if (cause instanceof UnreachableException unreachable && unreachable.isAccepted()) {
+            return cause.getMessage()
+                    + "\nName the client properties of that listener with --config FILE, or another address with --bootstrap host:port";
+        }
         if (cause instanceof UnreachableException) {
-            return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port"
-                    + "\nA listener with TLS or SASL needs client properties: --config FILE";
+            return cause.getMessage() + "\nStart one with: moldau dev\nor name another with: --bootstrap host:port";
         }
         if (cause instanceof ApiException refused) {
             return refused.getMessage() + advice(refused.error());
@@ -56,23 +59,38 @@ final class Explanation {
                         || cause instanceof UncheckedIOException)) {
             cause = cause.getCause();
         }
-        BindException bindFailure = find(BindException.class, cause);
-        return bindFailure == null
-                ? cause
-                : new Failure(
-                        "cannot listen: " + bindFailure.getMessage()
-                                + "\nAnother broker may be running: stop it with moldau broker stop, or choose another"
-                                + " port",
-                        bindFailure);
+        String port = ofPort(cause);
+        return port == null ? cause : new Failure(port, cause);
     }
 
-    private static <T extends Throwable> @Nullable T find(Class<T> type, Throwable failure) {
+    /** The outermost failure has the address, and the innermost the reason. Null if no port has failed. */
+    private static @Nullable String ofPort(Throwable failure) {
+        String problem = null;
+        String reason = "";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return type.cast(cause);
+            reason = String.valueOf(cause.getMessage());
+            if (problem == null && reason.contains("cannot listen on ")) {
+                problem = reason;
+            } else if (problem == null && cause instanceof BindException) {
+                problem = "cannot listen: " + reason;
             }
         }
-        return null;
+        return problem == null
+                ? null
+                : problem.replaceFirst("bind\\(\\.\\.\\) failed with error\\(-\\d+\\): ", "") + portAdvice(reason);
+    }
+
+    private static String portAdvice(String reason) {
+        if (reason.contains("already in use")) {
+            return "\nAnother broker may be running: stop it with moldau broker stop, or choose another port"
+                    + "\nss -ltnp shows which process has a port; moldau dev takes --port, and a broker has its ports in listeners and moldau.http.port";
+        }
+        if (reason.contains("Permission denied")) {
+            return "\nOnly root may listen on a port below 1024: choose a higher one";
+        }
+        return reason.contains("assign requested address") || reason.contains("not available")
+                ? "\nNo interface of this machine has that address. The address under which others reach a broker belongs in advertised.listeners"
+                : "";
     }
 
     private static String advice(ErrorCode error) {

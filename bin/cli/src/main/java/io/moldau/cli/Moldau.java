@@ -25,6 +25,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The program: finds the command that its arguments name, runs it, and turns the outcome into an exit code. */
 public final class Moldau {
@@ -142,10 +143,31 @@ public final class Moldau {
 
     private int unknown(List<String> arguments) {
         String noun = arguments.get(0);
-        if (catalogue.isNoun(noun)) {
+        boolean isNoun = catalogue.isNoun(noun);
+        boolean hasVerb = isNoun
+                && arguments.size() > 1
+                && !arguments.get(1).startsWith("-")
+                && !arguments.get(1).equals("help");
+        List<String> near =
+                NearCommands.of(
+                                arguments,
+                                catalogue.shown().stream()
+                                        .map(Catalogue.Entry::words)
+                                        .toList())
+                        .stream()
+                        .filter(command -> !command.equals(noun))
+                        .map(command -> "moldau " + command)
+                        .toList();
+        if (!isNoun || hasVerb) {
+            console.err()
+                    .println("moldau: there is no command "
+                            + Untrusted.visible(hasVerb ? noun + " " + arguments.get(1) : noun)
+                            + (!near.isEmpty()
+                                    ? "; did you mean " + String.join(" or ", near) + "?"
+                                    : isNoun ? "" : "; moldau --help lists them"));
+        }
+        if (isNoun && near.isEmpty()) {
             catalogue.overview(noun, console.err());
-        } else {
-            console.err().println("moldau: there is no command " + noun + "; moldau --help lists them");
         }
         return USAGE_ERROR;
     }
@@ -157,7 +179,9 @@ public final class Moldau {
         @Override
         public int handleParseException(ParameterException error, String[] arguments) {
             CommandLine line = error.getCommandLine();
-            console.err().println(line.getCommandName() + ": " + decapitalized(String.valueOf(error.getMessage())));
+            console.err()
+                    .println(line.getCommandName() + ": " + decapitalized(String.valueOf(error.getMessage()))
+                            + nearOption(error));
             console.err().println("See " + line.getCommandName() + " --help");
             return USAGE_ERROR;
         }
@@ -174,6 +198,22 @@ public final class Moldau {
             console.err().println("moldau: " + explanation);
             return line.getCommandSpec().exitCodeOnExecutionException();
         }
+    }
+
+    private static String nearOption(ParameterException error) {
+        if (!(error instanceof UnmatchedArgumentException unmatched) || !unmatched.isUnknownOption()) {
+            return "";
+        }
+        String typed = unmatched.getUnmatched().get(0).split("=", -1)[0];
+        List<String> options = error.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
+                .filter(name -> name.startsWith("--") && !name.equals(typed))
+                .toList();
+        return NearCommands.nearest(typed, options)
+                .or(() -> options.stream()
+                        .filter(name -> typed.length() > 4 && name.startsWith(typed))
+                        .findFirst())
+                .map(near -> "; did you mean " + near + "?")
+                .orElse("");
     }
 
     private static String decapitalized(String sentence) {

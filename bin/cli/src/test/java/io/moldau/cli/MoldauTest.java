@@ -22,6 +22,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -90,6 +92,48 @@ class MoldauTest {
         run("devil");
 
         assertThat(console.err()).isEqualTo("moldau: there is no command devil; moldau --help lists them\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topics list, moldau topic list",
+        "topic ls, moldau topic list",
+        "topic lsit, moldau topic list",
+        "list topics, moldau topic list",
+        "Topic List, moldau topic list",
+        "topics, moldau topic",
+        "health, moldau cluster health",
+        "status, moldau cluster health",
+        "consumer orders, moldau consume",
+        "consumer-groups describe billing, moldau group describe",
+        "topic remove orders, moldau topic delete",
+        "topic list --bootstrp h:1, --bootstrap",
+        "topic create orders --partition=3, --partitions",
+        "topic create orders --replication 3, --replication-factor"
+    })
+    void aNearMissGetsASuggestion(String typed, String meant) {
+        assertThat(console.run(Commands.all(), List.of(typed.split(" ", -1)))).isEqualTo(2);
+        assertThat(console.err()).contains("; did you mean " + meant + "?\n");
+    }
+
+    @Test
+    void anUnknownVerbIsNamedAboveTheOthers() {
+        run("topic", "explode");
+        assertThat(console.err()).startsWith("moldau: there is no command topic explode\nUsage: moldau topic <verb>");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-98, Address already in use, which process has a port",
+        "-13, Permission denied, below 1024",
+        "-99, Cannot assign requested address, advertised.listeners"
+    })
+    void aPortThatCannotBeOpenedGetsTheAdviceForItsReason(int number, String reason, String advice) {
+        IOException system = new IOException("bind(..) failed with error(" + number + "): " + reason);
+        assertThat(Explanation.of(new UncheckedIOException(
+                        new IOException("cannot listen on h:1: " + system.getMessage(), system))))
+                .startsWith("cannot listen on h:1: " + reason + "\n")
+                .contains(advice);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.moldau.admin;
 import io.moldau.admin.Route.ToBroker;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.HostPort;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
@@ -59,6 +60,7 @@ final class RequestRouter {
     private final int timeoutMs;
     private final String addresses;
     private final int addressCount;
+    private final SecurityProtocol security;
 
     /** Requests whose broker is not known yet. A user sends a few at a time, and each has its deadline. */
     private final List<RoutedRequest<?, ?>> waiting = new ArrayList<>();
@@ -71,6 +73,7 @@ final class RequestRouter {
         this.timeoutMs = config.requestTimeoutMs();
         this.addresses =
                 config.bootstrapServers().stream().map(HostPort::toString).collect(Collectors.joining(","));
+        this.security = config.securityProtocol();
         this.addressCount = config.bootstrapServers().size();
         client.onMetadata(this::resumeWaiting);
     }
@@ -281,8 +284,17 @@ final class RequestRouter {
             case TIMEOUT -> new ApiException(ErrorCode.REQUEST_TIMED_OUT, failure.message());
             case UNSUPPORTED_VERSION -> new ApiException(ErrorCode.UNSUPPORTED_VERSION, failure.message());
             case INVALID_REQUEST -> new ApiException(ErrorCode.INVALID_REQUEST, failure.toString());
-            default -> new UnreachableException(addresses, reason(failure), failure.cause());
+            default -> unreachable(failure);
         };
+    }
+
+    private UnreachableException unreachable(RpcFailure failure) {
+        String reason = reason(failure);
+        String peer = WrongListener.describe(failure, reason, security);
+        return peer == null
+                ? new UnreachableException(addresses, reason, failure.cause())
+                : new UnreachableException(
+                        (addressCount == 1 ? "" : "a broker of ") + addresses + " " + peer, failure.cause(), true);
     }
 
     /** The exception for an unanswered routed request; retriable if another broker may take over. */

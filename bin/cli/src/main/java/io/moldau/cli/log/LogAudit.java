@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Lets every replica verify its sealed segments and compare them with the other replicas.",
+            "Active segments are left out; moldau log verify reads those as well.",
             "A replica fetches what is damaged or missing again from a healthy one.",
             "The audits continue if this command ends; moldau job list shows them.",
             "Exit code: 0 healthy or repaired, 1 damage remains or a broker was not audited."
@@ -82,6 +83,9 @@ public final class LogAudit extends AdminCommand {
         console.out().flush();
         summaries.forEach(
                 (broker, summary) -> console.err().println("broker " + broker + ": " + Untrusted.visible(summary)));
+        console.err()
+                .println(
+                        "Only sealed segments are audited. The active segment of each partition, which has its newest records, is left out until it is sealed (segment.bytes, segment.ms).");
         if (!healthy) {
             throw new Failure(
                     "not every replica is known to be healthy; the brokers keep trying to repair what is damaged");

@@ -18,7 +18,9 @@ class LogAuditTest {
         endsAs("succeeded", "repaired");
         assertThat(run("orders")).isZero();
         assertThat(console.out()).containsPattern("1 +orders-0 +10 +12 +13 +repaired +why");
-        assertThat(console.err()).isEqualTo("broker 1: read 2 KiB; summary\n");
+        assertThat(console.err())
+                .startsWith("broker 1: read 2 KiB; summary\nOnly sealed segments are audited. The active segment")
+                .hasLineCount(2);
     }
 
     @Test
