@@ -1,5 +1,6 @@
 package io.moldau.cli.top;
 
+import io.moldau.report.Untrusted;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
@@ -36,7 +37,7 @@ record Page(Sample before, Sample now) {
         List<String> lines = new ArrayList<>();
         lines.add("Brokers: " + now.cluster().brokers().size() + ", partitions: "
                 + now.ends().size() + ", groups: " + groups.size());
-        lines.addAll(now.missing().values());
+        now.missing().values().forEach(reason -> lines.add(Untrusted.visible(reason)));
         lines.addAll(brokers);
         lines.add("");
         lines.addAll(topicListing(topics.stream().limit(Math.max(0, room - groupRows)))

@@ -1,5 +1,12 @@
 package io.moldau.cli.top;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import org.jline.utils.Curses;
+import java.nio.charset.StandardCharsets;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import io.moldau.cli.common.ExitHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,12 +34,17 @@ public final class TerminalScreen implements Screen {
     private final Display display;
 
     private final ExitHook hook;
+
+    /** Shows the cursor and the shell's screen again. */
+    private final String farewell;
+
     private boolean isClosed;
 
     private TerminalScreen(Terminal terminal) {
         this.terminal = terminal;
         this.before = terminal.getAttributes();
         this.display = new Display(terminal, true);
+        this.farewell = sequence(Capability.cursor_visible) + sequence(Capability.exit_ca_mode);
         this.hook = new ExitHook("terminal", this::release);
         terminal.handle(Signal.TSTP, signal -> suspend());
         enter();
@@ -47,11 +59,15 @@ public final class TerminalScreen implements Screen {
         }
     }
 
+    private String sequence(Capability capability) {
+        String pattern = terminal.getStringCapability(capability);
+        return pattern == null ? "" : Curses.tputs(pattern);
+    }
+
+    /** Writes past JLine: at the end of the process, its own hook closes the terminal and restores its modes. */
     private void leave() {
-        terminal.puts(Capability.cursor_visible);
-        terminal.puts(Capability.exit_ca_mode);
-        terminal.flush();
-        terminal.setAttributes(before);
+        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+        out.print(farewell);
     }
 
     private synchronized void release() {
@@ -64,6 +80,7 @@ public final class TerminalScreen implements Screen {
     /** Ctrl-Z gives the terminal back until {@code fg}. Java has no call that stops its own process. */
     private synchronized void suspend() {
         leave();
+        terminal.setAttributes(before);
         try {
             new ProcessBuilder(
                             "sh", "-c", "kill -STOP " + ProcessHandle.current().pid())
@@ -82,6 +99,7 @@ public final class TerminalScreen implements Screen {
         try {
             return Optional.of(new TerminalScreen(TerminalBuilder.builder()
                     .system(true)
+                    .nativeSignals(false) // JLine would let Ctrl-C kill the process without its hooks
                     .systemOutput(SystemOutput.SysOut)
                     .dumb(false)
                     .build()));
@@ -91,8 +109,8 @@ public final class TerminalScreen implements Screen {
     }
 
     @Override
-    public int height() {
-        return Math.max(1, terminal.getHeight());
+    public synchronized int height() {
+        return isClosed ? 1 : Math.max(1, terminal.getHeight());
     }
 
     @Override
@@ -106,7 +124,7 @@ public final class TerminalScreen implements Screen {
                 lines.stream()
                         .limit(size.getRows())
                         .map(line -> new AttributedString(line).columnSubSequence(0, size.getColumns()))
-                        .toList(),
+                        .collect(Collectors.toCollection(ArrayList::new)), // JLine changes the list
                 0);
     }
 
@@ -114,7 +132,7 @@ public final class TerminalScreen implements Screen {
     public int key(Duration timeout) {
         try {
             return terminal.reader().read(timeout.toMillis());
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) { // closed, as the process ends
             return -1;
         }
     }
