@@ -20,8 +20,11 @@ import java.util.function.Consumer;
 /** A JSON file of Kafka's tools: an object with one list of partitions or topics. */
 public final class PlanFile {
 
-    /** The limit of a plan, in JSON or CSV: room for half a million partitions. */
-    public static final int MAX_BYTES = 64 << 20;
+    /** The limit of a plan, in JSON or CSV. */
+    public static final int MAX_BYTES = 32 << 20;
+
+    /** Ten for each of 200,000 partitions. More would not fit the heap of a command. */
+    private static final int MAX_VALUES = 2_000_000;
 
     private PlanFile() {}
 
@@ -98,6 +101,7 @@ public final class PlanFile {
         List<Integer> lines = new ArrayList<>();
         Deque<Map<String, Integer>> open = new ArrayDeque<>();
         String section = "";
+        int values = 0;
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
             int line = parser.currentTokenLocation().getLineNr();
             if (token == JsonToken.FIELD_NAME) {
@@ -112,6 +116,8 @@ public final class PlanFile {
                 }
             } else if (token.isStructEnd()) {
                 open.pop();
+            } else if (++values > MAX_VALUES) {
+                throw new Failure(file + " has more than " + MAX_VALUES + " values; split it into several plans");
             } else {
                 if (open.size() == 2 && section.equals(list)) {
                     lines.add(line);
@@ -133,6 +139,6 @@ public final class PlanFile {
 
     /** Jackson names its own settings, which a user cannot change. */
     private static String withoutJargon(String message) {
-        return message.replaceFirst("(?s)(:| \\()[^:(]*(\\[Source|Feature|`).*", "");
+        return message.replaceFirst("(?s)(:| \\()[^:(]*(\\[Source|Feature|`[A-Z]).*", "");
     }
 }

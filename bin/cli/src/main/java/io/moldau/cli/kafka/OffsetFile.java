@@ -34,6 +34,8 @@ final class OffsetFile {
     /** Those of a spreadsheet, which may write its empty ones too. */
     private static final int MAX_COLUMNS = 16_384;
 
+    private static final int MAX_LINES = 500_000;
+
     private OffsetFile() {}
 
     /**
@@ -46,9 +48,16 @@ final class OffsetFile {
         String form = (groups.size() == 1 ? "" : "group,") + "topic,partition,offset";
         Map<String, Map<TopicPartition, Long>> plans = new TreeMap<>();
         Map<List<Object>, Integer> lineOf = new HashMap<>();
+        List<String> lines = TextFile.read(file, PlanFile.MAX_BYTES)
+                .lines()
+                .limit(MAX_LINES + 1)
+                .toList();
+        if (lines.size() > MAX_LINES) {
+            throw new Failure(file + " has more than " + MAX_LINES + " lines; split it into several files");
+        }
         int columns = 0;
         int number = 0;
-        for (String line : TextFile.lines(file, PlanFile.MAX_BYTES)) {
+        for (String line : lines) {
             String place = TextFile.place(file, ++number);
             List<String> row = row(line);
             if (EMPTY.matcher(line).matches()
@@ -103,7 +112,8 @@ final class OffsetFile {
     }
 
     private static long number(String place, String name, String field, int maxDigits) {
-        String text = field.strip();
+        // A program may write 3.0; but 3.000 may be three thousand.
+        String text = field.strip().replaceFirst("\\.00?$", "");
         if (text.isEmpty() || text.length() > maxDigits || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             throw new Failure(place + ": the " + name + " " + quoted(text) + " must be 1 to " + maxDigits
                     + " digits, without a sign, separators or an exponent");

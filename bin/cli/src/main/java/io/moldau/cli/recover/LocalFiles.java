@@ -17,7 +17,9 @@ import java.util.Objects;
 /** Reads the files that an operator names, and writes those with secrets. */
 final class LocalFiles {
 
-    private static final int MAX_BYTES = 1 << 30;
+    /** Reading takes twice the size of a file. */
+    private static final int MAX_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
 
     private LocalFiles() {}
 

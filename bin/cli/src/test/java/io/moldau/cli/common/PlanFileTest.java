@@ -52,6 +52,12 @@ class PlanFileTest {
     }
 
     @Test
+    void tooManyValuesAreRefused() {
+        assertThatThrownBy(() -> offsets("[" + "1,".repeat(2_000_000) + "1]"))
+                .hasMessageContaining("more than 2000000");
+    }
+
+    @Test
     void aSecondDocumentIsRefused() {
         assertThatThrownBy(() -> offsets("{\"list\":[{\"offset\":1}]}\n{\"list\":[{\"offset\":2}]}"))
                 .hasMessageContaining("p.json, line 2: a second document");

@@ -36,7 +36,7 @@ class OffsetFileTest {
                 "\"orders\",\"0\",\"3\"\n\"orders\", \"1\" ,\"4\"",
                 " orders , 0,\t3\u00a0\norders, 1, 4",
                 "sep=;\nTopic;Partition;Offset\norders;0;3;;\norders;1;4;;",
-                "orders\t0\t3\norders\t1\t4",
+                "orders\t0.0\t3.00\norders\t1\t4",
                 "GROUP,TOPIC,PARTITION,NEW-OFFSET\ng,orders,0,3\ng,orders,1,4"
             })
     void eachFormGivesTheSameOffsets(String text) throws IOException {
@@ -54,7 +54,7 @@ class OffsetFileTest {
     @ValueSource(
             strings = {
                 "orders,1,1,234",
-                "orders;1;1.234",
+                "orders;1;1.000",
                 "orders,1,1.2E+11",
                 "orders,1,-1",
                 "orders,1,",
@@ -65,6 +65,11 @@ class OffsetFileTest {
             })
     void whatIsAmbiguousIsRefusedWithItsLine(String line) {
         assertThatThrownBy(() -> read("orders,0,3\n\n" + line)).hasMessageContaining("r.csv, line 3");
+    }
+
+    @Test
+    void tooManyLinesAreRefused() {
+        assertThatThrownBy(() -> read("\n".repeat(500_001))).hasMessageContaining("more than 500000 lines");
     }
 
     @Test

@@ -53,11 +53,6 @@ public final class TextFile {
         return withoutNul(file, decode(file.toString(), bytes(file, maxBytes)));
     }
 
-    /** The lines of {@link #read}, which end with LF, CRLF or CR. */
-    public static List<String> lines(Path file, int maxBytes) {
-        return read(file, maxBytes).lines().toList();
-    }
-
     /**
      * The content of a file or a pipe.
      *

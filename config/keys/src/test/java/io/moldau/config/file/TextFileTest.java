@@ -42,14 +42,14 @@ class TextFileTest {
     void eachEncodingGivesTheSameLines(String saved, boolean hasMark) throws IOException {
         Path file = file(((hasMark ? TextFile.MARK : "") + "gr\u00fcn\r\n5 \u20ac\r$1 \\\nend").getBytes(saved));
 
-        assertThat(TextFile.lines(file, 100)).containsExactly("gr\u00fcn", "5 \u20ac", "$1 \\", "end");
+        assertThat(TextFile.read(file, 100).lines()).containsExactly("gr\u00fcn", "5 \u20ac", "$1 \\", "end");
     }
 
     @Test
     void aLineInLatin1SpoilsNoOther() throws IOException {
         Path file = file("f\u00fcr\n".getBytes(ISO_8859_1), (TextFile.MARK + "gr\u00fcn\n").getBytes(UTF_8));
 
-        assertThat(TextFile.lines(file, 100)).containsExactly("f\u00fcr", "gr\u00fcn");
+        assertThat(TextFile.read(file, 100).lines()).containsExactly("f\u00fcr", "gr\u00fcn");
     }
 
     @Test
