@@ -344,7 +344,7 @@ enum HealthCheck implements Check {
         return facts.isSilent(broker) ? "hangs, or its machine cannot be reached" : "is down";
     }
 
-    private static String revive(int broker, Facts facts) {
+    static String revive(int broker, Facts facts) {
         return facts.isSilent(broker)
                 ? "look at the machine of broker " + broker
                         + ": if the process is there, end what pauses it, or kill it and start it again"

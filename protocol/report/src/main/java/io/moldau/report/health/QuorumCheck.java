@@ -29,14 +29,14 @@ enum QuorumCheck implements Check {
                                     Severity.DEGRADED,
                                     "voter " + voter.id() + " does not answer the leader of the quorum",
                                     "the quorum survives the failure of " + quorum.spareVoters() + " more voters",
-                                    remedy(quorum, voter.id()))));
+                                    remedy(quorum, voter.id(), facts))));
         }
 
-        private String remedy(QuorumDescription quorum, int id) {
+        private String remedy(QuorumDescription quorum, int id, Facts facts) {
             return quorum.observers().stream().anyMatch(observer -> observer.id() == id)
                     ? "the broker has returned without its quorum.log, or with an older copy; make it a voter again: moldau quorum add "
                             + id
-                    : "start broker " + id + "; if it is gone for good: moldau quorum remove " + id
+                    : HealthCheck.revive(id, facts) + "; if it is gone for good: moldau quorum remove " + id
                             + ", and add another";
         }
     }
