@@ -3,8 +3,8 @@ package io.moldau.http;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.Tls;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
 
@@ -13,7 +13,7 @@ import javax.net.ssl.SSLEngine;
  * TLS. Other threads compute the handshake. On the port's loop, for one connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // no code waits until a connection is closed
-final class OptionalTls extends ChannelInboundHandlerAdapter {
+final class OptionalTls extends ChannelDuplexHandler {
 
     /** The content type with which TLS begins (RFC 8446, section 5.1); no method of HTTP does. */
     private static final int HANDSHAKE = 22;
@@ -25,6 +25,7 @@ final class OptionalTls extends ChannelInboundHandlerAdapter {
     private final Loop loop;
     private boolean isEncrypted;
     private int computing;
+    private boolean wasReading;
     private long unservedBytes;
 
     OptionalTls(Tls tls, Loop loop) {
@@ -54,6 +55,14 @@ final class OptionalTls extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Netty asks for more throughout a handshake, while a client of TLS 1.3 may be sending a large body already. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (computing == 0) {
+            context.read();
+        }
+    }
+
     private SslHandler handler(ChannelHandlerContext context) {
         SSLEngine engine = tls.context().get().serverEngine();
         SslHandler handler = new SslHandler(engine, step -> loop.run(() -> compute(context, step)));
@@ -68,7 +77,10 @@ final class OptionalTls extends ChannelInboundHandlerAdapter {
     }
 
     private void compute(ChannelHandlerContext context, Runnable step) {
-        computing++;
+        if (computing++ == 0) {
+            wasReading = context.channel().config().isAutoRead();
+            context.channel().config().setAutoRead(false);
+        }
         tls.handshakes()
                 .run(
                         () -> {
@@ -82,6 +94,8 @@ final class OptionalTls extends ChannelInboundHandlerAdapter {
                             computing--;
                             if (error != null) {
                                 context.close();
+                            } else if (computing == 0 && wasReading) {
+                                context.channel().config().setAutoRead(true);
                             }
                         });
     }
