@@ -246,6 +246,8 @@ class ActionResourceTest {
             create-topic | {'topic': 'n', 'configs': {'a': null}} | configs.a must be text
             create-topic | ['topic'] | must be a JSON object
             create-topic | {'topic' | is not JSON
+            create-topic | {'topic': 'n'} {} | more follows
+            create-topic | {'topic': 'n', 'topic': 'm'} | line 1, column 23: Duplicate field
             configure-topic | {'topic': 't'} | set or delete must name a key
             configure-topic | {'topic': 't', 'delete': 'flush.ms'} | delete must be an array
             configure-topic | {'topic': 't', 'set': {'retention.sm': '1'}} | did you mean retention.ms
@@ -270,6 +272,14 @@ class ActionResourceTest {
     }
 
     @Test
+    void nanosecondsAreNotTakenForAnOffset() {
+        assertRefused(
+                () -> cluster.post("reset-group", Map.of("group", HOSTILE, "to", 1_793_527_200_000_000_000L)),
+                400,
+                "epoch-ms:1793527200000 ");
+    }
+
+    @Test
     void aGroupWithMembersIsNotReset() {
         cluster.admin.groups.group("busy", new MemberDescription("m", null, "app", "here", List.of()));
 
@@ -288,6 +298,7 @@ class ActionResourceTest {
 
         assertRefused(() -> cluster.resource(false).get(preview), 403, "moldau.http.actions.enable");
         assertRefused(() -> cluster.resource.get(preview.with("GET", "{}")), 404, "POST to");
+        assertRefused(() -> cluster.post("elect-leaders", "{'topic': 'denied'}"), 403, "not authorised");
         assertRefused(() -> cluster.post("delete-topic", "{}"), 404, "no action delete-topic");
         assertRefused(() -> cluster.post("create-topic/preview", "{'topic': 't'}"), 409, "exists");
     }

@@ -3,10 +3,12 @@ package io.moldau.http;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterAdmin;
 import io.moldau.config.ClientConfig;
+import io.moldau.config.KeyTable;
 import io.moldau.producer.ProduceException;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.Json;
+import io.moldau.report.NotFoundException;
 import io.moldau.report.Pause;
 import io.moldau.report.RefusalException;
 import io.moldau.report.action.Action;
@@ -73,8 +75,10 @@ final class ActionResource implements Resource, AutoCloseable {
             return Reply.json(answer(path.get(0), isPreview, query));
         } catch (RefusalException e) {
             throw HttpException.badRequest(String.valueOf(e.getMessage()));
+        } catch (NotFoundException e) {
+            throw e.isHidden() ? new HttpException(HttpResponseStatus.FORBIDDEN, String.valueOf(e.getMessage())) : e;
         } catch (ProduceException e) {
-            throw new HttpException(status(e), String.valueOf(e.getMessage()));
+            throw refusal(e);
         } catch (ApiException e) {
             HttpResponseStatus status = status(e.error());
             throw status == null ? e : new HttpException(status, String.valueOf(e.getMessage()));
@@ -86,7 +90,8 @@ final class ActionResource implements Resource, AutoCloseable {
         Admin admin = visitor.admin();
         Actions.Means means = new Actions.Means(() -> writer(visitor), lasting.log(), clock, lasting::pause);
         Action action = Actions.parse(name, arguments(query), means)
-                .orElseThrow(() -> HttpException.notFound("there is no action " + name + "; /api/v1/actions lists them"));
+                .orElseThrow(
+                        () -> HttpException.notFound("there is no action " + name + "; /api/v1/actions lists them"));
         Outcome outcome;
         if (isPreview) {
             outcome = action.preview(admin);
@@ -103,7 +108,7 @@ final class ActionResource implements Resource, AutoCloseable {
 
     private static Map<?, ?> arguments(Query query) {
         try {
-            if (Json.read(query.body()) instanceof Map<?, ?> arguments) {
+            if (Json.readStrictly(query.body()) instanceof Map<?, ?> arguments) {
                 return arguments;
             }
         } catch (IOException e) {
@@ -114,26 +119,34 @@ final class ActionResource implements Resource, AutoCloseable {
 
     private RecordWriter writer(Visitor visitor) {
         Map<String, String> properties = new HashMap<>(visitor.clientProperties());
+        // Each key of other clients would be a warning in the log.
+        properties
+                .keySet()
+                .removeIf(key -> KeyTable.consumer().find(key) != null
+                        && KeyTable.producer().find(key) == null);
         properties.putAll(PRODUCER);
         return writers.apply(properties);
     }
 
-    private static HttpResponseStatus status(ProduceException failure) {
+    private static HttpException refusal(ProduceException failure) {
         ErrorCode error = failure.errorCode();
+        // Whoever may write to no topic is refused a producer id, in the name of the cluster.
         if (error == ErrorCode.TOPIC_AUTHORIZATION_FAILED || error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-            return HttpResponseStatus.FORBIDDEN;
+            return new HttpException(HttpResponseStatus.FORBIDDEN, "not authorised to write to this topic");
         }
-        return switch (failure.reason()) {
+        HttpResponseStatus status = switch (failure.reason()) {
             case TOO_LARGE, REFUSED -> HttpResponseStatus.BAD_REQUEST;
             default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
+        return new HttpException(status, String.valueOf(failure.getMessage()));
     }
 
     /** The status of an error that only changes meet; null for others. */
     private static @Nullable HttpResponseStatus status(ErrorCode error) {
         return switch (error) {
             case TOPIC_ALREADY_EXISTS, NO_REASSIGNMENT_IN_PROGRESS -> HttpResponseStatus.CONFLICT;
-            case INVALID_CONFIG, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, POLICY_VIOLATION -> HttpResponseStatus.BAD_REQUEST;
+            case INVALID_CONFIG, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, POLICY_VIOLATION ->
+                HttpResponseStatus.BAD_REQUEST;
             default -> null;
         };
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
@@ -131,6 +132,33 @@ public final class Json {
             parser.nextToken();
             return read(parser);
         }
+    }
+
+    /**
+     * Like {@link #read(String)}, and passes over nothing.
+     *
+     * @throws IOException also if an object has a name twice, or more follows the document
+     */
+    public static @Nullable Object readStrictly(String text) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+            parser.nextToken();
+            Object document = read(parser);
+            if (parser.nextToken() != null) {
+                throw new IOException("more follows the document");
+            }
+            return document;
+        } catch (JsonProcessingException e) {
+            String place = e.getLocation() == null
+                    ? ""
+                    : "line " + e.getLocation().getLineNr() + ", column "
+                            + e.getLocation().getColumnNr() + ": ";
+            throw new IOException(place + explain(e), e);
+        }
+    }
+
+    /** The parser's message without its advice to programmers. */
+    public static String explain(JsonProcessingException failure) {
+        return failure.getOriginalMessage().replaceFirst("(?s)(:| \\()[^:(]*(\\[Source|Feature|`).*", "");
     }
 
     private static @Nullable Object read(JsonParser parser) throws IOException {

@@ -29,7 +29,8 @@ public final class TopicFinder {
 
     private static NotFoundException missing(Admin admin, String name, List<String> names) {
         if (!Futures.await(admin.mayDescribe(name))) {
-            return new NotFoundException("not authorised for topic " + name + "\nAsk an administrator for access");
+            return new NotFoundException(
+                    "not authorised for topic " + name + "\nAsk an administrator for access", true);
         }
         return new NotFoundException("there is no topic " + name
                 + Spelling.nearest(name, names, MAX_TYPOS)

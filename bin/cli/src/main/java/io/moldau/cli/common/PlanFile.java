@@ -85,7 +85,7 @@ public final class PlanFile {
         } catch (JsonProcessingException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            throw new Failure(file + " is not JSON" + line + ": " + withoutJargon(e.getOriginalMessage()), e);
+            throw new Failure(file + " is not JSON" + line + ": " + Json.explain(e), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -135,10 +135,5 @@ public final class PlanFile {
                     + ": a second document begins; keep only the one that you mean");
         }
         return lines;
-    }
-
-    /** Jackson names its own settings, which a user cannot change. */
-    private static String withoutJargon(String message) {
-        return message.replaceFirst("(?s)(:| \\()[^:(]*(\\[Source|Feature|`[A-Z]).*", "");
     }
 }

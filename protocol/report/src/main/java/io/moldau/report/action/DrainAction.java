@@ -27,7 +27,8 @@ record DrainAction(int broker, @Nullable Long throttle, Actions.Means means) imp
         if (new Throttle(admin, means.progress()).hasLeftovers()) {
             notes.add("An earlier move has left its throttle, which this removes.");
         }
-        return new Outcome(summary(work, "This drains broker " + broker), all(work).listing(), notes);
+        return new Outcome(
+                summary(work, "This drains broker " + broker), all(work).listing(), notes);
     }
 
     @Override
@@ -38,13 +39,19 @@ record DrainAction(int broker, @Nullable Long throttle, Actions.Means means) imp
         PlanExecutor.Begun begun = mover.begin(work.plan(), work.moving(), throttle);
         List<String> notes = notes(work);
         if (begun.refused() > 0) {
-            notes.add("The controller refused " + Outcome.partitions(begun.refused()) + "; the broker's log has the reasons.");
+            notes.add("The controller refused " + Outcome.partitions(begun.refused())
+                    + "; the broker's log has the reasons.");
         }
         Runnable rest = () -> {
             mover.finish(begun);
-            means.progress().println(drain().done());
+            // Not that the broker is empty: a move may have been cancelled.
+            means.progress().println("The moves off broker " + broker + " have ended.");
         };
-        return new Outcome(summary(work, "The drain of broker " + broker + " has begun"), all(work).listing(), notes, work.isEmpty() ? null : rest);
+        return new Outcome(
+                summary(work, "The drain of broker " + broker + " has begun"),
+                all(work).listing(),
+                notes,
+                work.isEmpty() ? null : rest);
     }
 
     private Drain drain() {
@@ -52,11 +59,14 @@ record DrainAction(int broker, @Nullable Long throttle, Actions.Means means) imp
     }
 
     private String summary(Work work, String beginning) {
-        return work.isEmpty() ? drain().nothingToDo() : beginning + ": " + all(work).summary() + ".";
+        return work.isEmpty()
+                ? drain().nothingToDo()
+                : beginning + ": " + all(work).summary() + ".";
     }
 
     private static Plan all(Work work) {
-        return new Plan(Stream.concat(work.moving().stream(), work.plan().moves().stream()).toList());
+        return new Plan(Stream.concat(work.moving().stream(), work.plan().moves().stream())
+                .toList());
     }
 
     private static List<String> notes(Work work) {
@@ -69,7 +79,11 @@ record DrainAction(int broker, @Nullable Long throttle, Actions.Means means) imp
 
     @Override
     public String command() {
-        return new ShellCommand("broker drain").operand(broker).option("--throttle", throttle).flag("--execute").toString();
+        return new ShellCommand("broker drain")
+                .operand(broker)
+                .option("--throttle", throttle)
+                .flag("--execute")
+                .toString();
     }
 
     @Override
