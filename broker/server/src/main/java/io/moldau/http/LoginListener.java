@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class LoginListener {
 
     private static final String PLAIN = "PLAIN";
+    private static final String IDENTIFICATION = "ssl.endpoint.identification.algorithm";
     private static final List<String> TRUST_KEYS = List.of(
             "ssl.truststore.type", "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates");
 
@@ -51,6 +52,7 @@ final class LoginListener {
         common.put("bootstrap.servers", listener.hostAndPort());
         if (TRUST_KEYS.stream().noneMatch(file::containsKey)) {
             Settings own = broker.ofListener(listener.listener());
+            common.putIfAbsent(IDENTIFICATION, own.getString(IDENTIFICATION));
             TRUST_KEYS.stream().filter(own::isSet).forEach(key -> common.put(key, own.getString(key)));
         }
     }

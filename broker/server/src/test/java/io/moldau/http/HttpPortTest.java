@@ -249,6 +249,23 @@ class HttpPortTest {
         other.finishAndReleaseAll();
     }
 
+    @Test
+    void onlyAFewConnectionsHoldLargeBodiesAtOnce() {
+        PortLimits limits = new PortLimits();
+        String begun = "POST /health HTTP/1.1\r\nContent-Length: 100000\r\n\r\n" + "x".repeat(99_999);
+        List<EmbeddedChannel> all = new ArrayList<>();
+        for (int i = 0; i < 18; i++) {
+            if (i == 17) {
+                all.get(0).writeInbound(Unpooled.copiedBuffer("x", StandardCharsets.US_ASCII));
+            }
+            all.add(connection(limits));
+            all.get(i).writeInbound(Unpooled.copiedBuffer(begun, StandardCharsets.US_ASCII));
+        }
+
+        assertThat(all).filteredOn(channel -> !channel.isOpen()).containsExactly(all.get(16));
+        all.forEach(EmbeddedChannel::close);
+    }
+
     private static EmbeddedChannel connection(PortLimits limits) {
         Site site = new Site(List.of(new Route(List.of("health"), true, 0, query -> Reply.json(Map.of()))));
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
