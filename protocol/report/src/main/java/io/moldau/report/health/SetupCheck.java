@@ -385,6 +385,7 @@ enum SetupCheck implements Check {
             "moldau.http.host",
             "moldau.http.names",
             "moldau.http.port",
+            "moldau.http.ssl.keystore.location",
             "zookeeper.connect",
             "zookeeper.client.cnxn.socket",
             "leader.replication.throttled.rate",
