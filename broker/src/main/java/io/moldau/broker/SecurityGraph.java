@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param acls null without an authorizer
  */
-record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed tokens, List<ApiHandler<?>> handlers) implements Part, SecurityView {
+record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed tokens, List<ApiHandler<?>> handlers)
+        implements Part, SecurityView {
 
     /** Loads certificates, credentials and ACLs, and keeps the latter two current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
@@ -64,7 +65,8 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed toke
                         ports.controllerLoop(),
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
                 .thenCombine(
-                        read(feeds, membership), (listeners, read) -> new SecurityGraph(listeners, acls, tokens, handlers));
+                        read(feeds, membership),
+                        (listeners, read) -> new SecurityGraph(listeners, acls, tokens, handlers));
     }
 
     @Override

@@ -98,8 +98,12 @@ class LoginIT {
         client.put("sasl.jaas.config", ADMIN);
         ClientConfig config = ClientConfig.of(client);
         admin = ClusterAdmin.of(config);
-        trust = TlsContext.load(SslConfig.ofClient(config.settings()), SystemSecurity.INSTANCE).sslContext();
-        http = HttpClient.newBuilder().sslContext(trust).version(HttpClient.Version.HTTP_1_1).build();
+        trust = TlsContext.load(SslConfig.ofClient(config.settings()), SystemSecurity.INSTANCE)
+                .sslContext();
+        http = HttpClient.newBuilder()
+                .sslContext(trust)
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
     }
 
     @AfterAll
@@ -138,16 +142,18 @@ class LoginIT {
                 .join();
     }
 
-    private static void allow(String user, String prefix, String host) {
+    private static void allow(String user, String prefix, AclOperation operation, String host) {
         admin.acls()
                 .add(List.of(new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, prefix, PatternType.PREFIXED),
-                        new AclEntry("User:" + user, host, AclOperation.ALL, PermissionType.ALLOW))))
+                        new AclEntry("User:" + user, host, operation, PermissionType.ALLOW))))
                 .join();
     }
 
     private static Issued token(String owner) {
-        return admin.tokens().create(Principal.user(owner), List.of(Principal.user("admin")), -1).join();
+        return admin.tokens()
+                .create(Principal.user(owner), List.of(Principal.user("admin")), -1)
+                .join();
     }
 
     private static HttpRequest.Builder session(Issued token) {
@@ -158,7 +164,7 @@ class LoginIT {
     void aVisitorSeesAndDoesWhatTheirAclsAllow() throws Exception {
         String password = " \"; \\ \n ${file:x} : ž😀 ";
         setPassword("alice", password);
-        allow("alice", "alice-", "*");
+        allow("alice", "alice-", AclOperation.ALL, "*");
         until("200", () -> send(as("alice", password, "session")));
 
         assertThat(createTopic("admin", "secret", "salaries")).startsWith("200");
@@ -166,7 +172,12 @@ class LoginIT {
         assertThat(createTopic("alice", password, "other")).startsWith("403");
         until("200 [{\"topic\":\"alice-notes\"", () -> send(as("alice", password, "topics")));
         assertThat(send(as("alice", password, "topics"))).doesNotContain("salaries");
-        assertThat(send(as("alice", password, "topics/salaries/messages"))).startsWith("40");
+        assertThat(createTopic("admin", "secret", "described")).startsWith("200");
+        allow("alice", "described", AclOperation.DESCRIBE, "*");
+        assertThat(send(as("admin", "secret", "actions/produce")
+                        .POST(BodyPublishers.ofString("{\"topic\":\"described\",\"value\":\"x\"}"))))
+                .startsWith("200");
+        assertThat(send(as("alice", password, "topics/described/messages"))).startsWith("403");
         assertThat(send(as("alice", "wrong", "topics")))
                 .startsWith("401")
                 .isEqualTo(send(as("nobody", "wrong", "topics")));
@@ -182,7 +193,7 @@ class LoginIT {
 
     @Test
     void aUserWithAnAclForAHostIsRefusedAlsoWithAToken() {
-        allow("carol", "carol-", "127.0.0.1");
+        allow("carol", "carol-", AclOperation.ALL, "127.0.0.1");
         setPassword("carol", "hers");
         Issued token = token("carol");
 
@@ -209,7 +220,9 @@ class LoginIT {
         sessions.forEach(request -> until("200", () -> send(request)));
 
         setPassword("dave", "new");
-        admin.users().alter("erin", List.of(), Set.of(ScramMechanism.SCRAM_SHA_256)).join();
+        admin.users()
+                .alter("erin", List.of(), Set.of(ScramMechanism.SCRAM_SHA_256))
+                .join();
         admin.tokens().expire(token.hmac(), -1).join();
 
         sessions.forEach(request -> until("401", () -> send(request)));

@@ -99,7 +99,8 @@ public final class BrokerHttp implements AutoCloseable {
     /** The host names under which browsers may reach this broker, in lower case. */
     private volatile Set<String> names;
 
-    private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised, Settings settings) throws IOException {
+    private BrokerHttp(HostPort address, HttpConfig config, List<Endpoint> advertised, Settings settings)
+            throws IOException {
         this.settingsOfFile = settings;
         this.configured = advertised;
         this.hasLogin = config.protection().hasLogin();
@@ -167,7 +168,8 @@ public final class BrokerHttp implements AutoCloseable {
     private LoginListener loginListener() {
         Broker current = serving;
         try {
-            return new LoginListener(settings(), current == null ? configured : current.advertised(), withLimits(credentials));
+            return new LoginListener(
+                    settings(), current == null ? configured : current.advertised(), withLimits(credentials));
         } catch (ConfigException e) {
             if (current == null) {
                 throw e;
@@ -248,7 +250,9 @@ public final class BrokerHttp implements AutoCloseable {
         try {
             connect(started);
         } catch (ConfigException e) {
-            noAccess = (hasLogin ? "/metrics cannot read the lag of groups" : "the console and the API cannot read this cluster")
+            noAccess = (hasLogin
+                            ? "/metrics cannot read the lag of groups"
+                            : "the console and the API cannot read this cluster")
                     + "; moldau.http.client.config must name the client properties for one of its listeners";
             LoggerFactory.getLogger(BrokerHttp.class).warn("{}: {}", noAccess, e.getMessage());
         }

@@ -78,17 +78,15 @@ final class Gate {
             checkCsrf(query, sender, sharedCsrf);
             return answer.apply(query.from(shared));
         }
-        return identify(sessions, query, sender)
-                .orElseThrow(Visitor::unknown)
-                .thenCompose(session -> {
-                    if (sender.header(BACKGROUND) == null) {
-                        session.touch();
-                    }
-                    session.hold();
-                    return completedFuture(query.from(session.visitor()))
-                            .thenCompose(answer)
-                            .whenComplete((reply, failure) -> session.release());
-                });
+        return identify(sessions, query, sender).orElseThrow(Visitor::unknown).thenCompose(session -> {
+            if (sender.header(BACKGROUND) == null) {
+                session.touch();
+            }
+            session.hold();
+            return completedFuture(query.from(session.visitor()))
+                    .thenCompose(answer)
+                    .whenComplete((reply, failure) -> session.release());
+        });
     }
 
     private Optional<CompletableFuture<Session>> identify(Sessions open, Query query, Sender sender) {
@@ -215,8 +213,8 @@ final class Gate {
                 || password.isEmpty()
                 || user.length() > MAX_USER_CHARS
                 || password.length() > MAX_PASSWORD_CHARS) {
-            throw HttpException.badRequest("a user has 1 to " + MAX_USER_CHARS + " characters, and a password 1 to "
-                    + MAX_PASSWORD_CHARS);
+            throw HttpException.badRequest(
+                    "a user has 1 to " + MAX_USER_CHARS + " characters, and a password 1 to " + MAX_PASSWORD_CHARS);
         }
         return new Credentials(mechanism, user, password);
     }

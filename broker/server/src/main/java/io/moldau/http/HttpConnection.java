@@ -3,6 +3,7 @@ package io.moldau.http;
 import io.moldau.admin.UnreachableException;
 import io.moldau.consumer.ConsumeException;
 import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.report.NotFoundException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -229,6 +230,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (cause instanceof ApiException e) {
             return Reply.error(status(e), e.getMessage());
         }
+        if (cause instanceof ConsumeException e && isDenial(e)) {
+            return Reply.error(HttpResponseStatus.FORBIDDEN, e.getMessage());
+        }
         if (cause instanceof UnreachableException || cause instanceof ConsumeException) {
             return Reply.error(HttpResponseStatus.SERVICE_UNAVAILABLE, cause.getMessage());
         }
@@ -239,15 +243,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return Reply.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "the broker's log has the reason");
     }
 
+    /** A consumer passes on the text of the broker's error, and not its code. */
+    private static boolean isDenial(ConsumeException failure) {
+        return failure.reason() == ConsumeException.Reason.REFUSED
+                && String.valueOf(failure.getMessage()).endsWith(ErrorCode.TOPIC_AUTHORIZATION_FAILED.message());
+    }
+
     private static HttpResponseStatus status(ApiException refused) {
+        if (refused.error().isDenial()) {
+            return HttpResponseStatus.FORBIDDEN;
+        }
         return switch (refused.error()) {
             case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case INVALID_TOPIC_EXCEPTION, INVALID_GROUP_ID, INVALID_REQUEST -> HttpResponseStatus.BAD_REQUEST;
-            case TOPIC_AUTHORIZATION_FAILED,
-                    GROUP_AUTHORIZATION_FAILED,
-                    CLUSTER_AUTHORIZATION_FAILED,
-                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                    DELEGATION_TOKEN_AUTHORIZATION_FAILED -> HttpResponseStatus.FORBIDDEN;
             default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
     }

@@ -33,15 +33,17 @@ final class LoginListener {
      */
     LoginListener(Settings broker, List<Endpoint> advertised, Map<String, String> file) {
         String protocol = file.getOrDefault("security.protocol", "").strip();
-        List<String> servers = List.of(file.getOrDefault("bootstrap.servers", "").strip().split("\\s*,\\s*", -1));
+        List<String> servers =
+                List.of(file.getOrDefault("bootstrap.servers", "").strip().split("\\s*,\\s*", -1));
         Endpoint listener = advertised.stream()
                 .filter(each -> each.security().hasSasl())
                 .filter(each -> !offered(broker, each, protocol).isEmpty())
                 .min(Comparator.comparing((Endpoint each) -> !servers.contains(each.hostAndPort()))
                         .thenComparing(each -> !each.security().name().equalsIgnoreCase(protocol))
                         .thenComparing(each -> !each.security().hasTls()))
-                .orElseThrow(() -> new ConfigException(
-                        "moldau.http.login.enable=true: needs a listener with SCRAM, or a SASL_SSL listener with PLAIN"));
+                .orElseThrow(
+                        () -> new ConfigException(
+                                "moldau.http.login.enable=true: needs a listener with SCRAM, or a SASL_SSL listener with PLAIN"));
         mechanisms.addAll(offered(broker, listener, protocol));
         if (!mechanisms.get(0).equals(PLAIN) && TokenConfig.of(broker).isEnabled()) {
             mechanisms.add(Login.TOKEN);
@@ -78,15 +80,17 @@ final class LoginListener {
         properties.put("sasl.mechanism", isToken ? mechanisms.get(0) : credentials.mechanism());
         properties.put(
                 "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=" + quoted(credentials.user())
-                        + " password=" + quoted(credentials.password()) + " tokenauth=\"" + isToken + "\";");
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username="
+                        + quoted(credentials.user()) + " password=" + quoted(credentials.password()) + " tokenauth=\""
+                        + isToken + "\";");
         return Map.copyOf(properties);
     }
 
     /** Octal escapes keep a visitor's text from ending the value, and from looking like a config provider's variable. */
     private static String quoted(String text) {
         return text.codePoints()
-                .mapToObj(c -> c < 0x80 && !Character.isLetterOrDigit(c) ? "\\%03o".formatted(c) : Character.toString(c))
+                .mapToObj(
+                        c -> c < 0x80 && !Character.isLetterOrDigit(c) ? "\\%03o".formatted(c) : Character.toString(c))
                 .collect(Collectors.joining("", "\"", "\""));
     }
 }

@@ -44,7 +44,8 @@ final class PortLimits {
 
     /** Lets a connection hold a large body, if there is room for it. */
     boolean addLargeBody(BodyLimit connection) {
-        return largeBodies.contains(connection) || (largeBodies.size() < MAX_LARGE_BODIES && largeBodies.add(connection));
+        return largeBodies.contains(connection)
+                || (largeBodies.size() < MAX_LARGE_BODIES && largeBodies.add(connection));
     }
 
     void removeLargeBody(BodyLimit connection) {

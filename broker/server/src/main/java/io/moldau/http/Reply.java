@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param missing the ids of the brokers whose part of the answer is missing
  * @param headers besides those of every response
  */
-record Reply(HttpResponseStatus status, String contentType, Body body, Set<Integer> missing, Map<String, String> headers) {
+record Reply(
+        HttpResponseStatus status, String contentType, Body body, Set<Integer> missing, Map<String, String> headers) {
 
     private static final String JSON = "application/json; charset=utf-8";
 

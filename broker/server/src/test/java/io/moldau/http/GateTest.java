@@ -40,12 +40,18 @@ class GateTest {
     private boolean isTls = true;
 
     private Dispatcher port(Protection protection) {
-        Route who = new Route(List.of("who"), false, 1, query -> Reply.json(query.visitor().name())).allowing("POST");
+        Route who = new Route(
+                        List.of("who"),
+                        false,
+                        1,
+                        query -> Reply.json(query.visitor().name()))
+                .allowing("POST");
         Site site = new Site(List.of(
                 who,
                 new Route(List.of("health"), true, 0, query -> Reply.json("live")),
                 new Route(List.of(), false, 0, query -> Reply.json("page"))));
-        Sessions.Ports ports = new Sessions.Ports(loop, time.clock(), time.chance(), time.background(), time.background());
+        Sessions.Ports ports =
+                new Sessions.Ports(loop, time.clock(), time.chance(), time.background(), time.background());
         Gate gate = new Gate(
                 new HttpConfig(null, List.of(), true, null, true, protection),
                 new FakeAccount(""),
@@ -70,7 +76,8 @@ class GateTest {
         }
 
         String cookie() {
-            return "cookie: " + Objects.requireNonNull(headers.get("set-cookie")).replaceFirst(";.*", "");
+            return "cookie: "
+                    + Objects.requireNonNull(headers.get("set-cookie")).replaceFirst(";.*", "");
         }
 
         String csrf() {
@@ -90,7 +97,8 @@ class GateTest {
         Sender sender = sender(headers);
         return CompletableFuture.completedFuture(Query.parse(target).with(method, body))
                 .thenComposeAsync(query -> port.answer(query, sender, Answer::of), loop)
-                .exceptionally(failure -> Answer.of(((HttpException) Objects.requireNonNull(failure.getCause())).reply()));
+                .exceptionally(
+                        failure -> Answer.of(((HttpException) Objects.requireNonNull(failure.getCause())).reply()));
     }
 
     private Answer send(String method, String target, String body, String... headers) {
@@ -133,8 +141,11 @@ class GateTest {
         assertThat(alice.headers().get("set-cookie"))
                 .matches("__Host-moldau-9644=[\\w-]{43}; Path=/; HttpOnly; SameSite=Strict; Secure");
         assertThat(send("GET", "/who", "", alice.cookie()).body()).isEqualTo("\"alice\"");
-        assertThat(send("DELETE", "/api/v1/session", "", alice.cookie()).status()).isEqualTo(403);
-        assertThat(send("DELETE", "/api/v1/session", "", alice.cookie(), alice.csrf()).headers().get("set-cookie"))
+        assertThat(send("DELETE", "/api/v1/session", "", alice.cookie()).status())
+                .isEqualTo(403);
+        assertThat(send("DELETE", "/api/v1/session", "", alice.cookie(), alice.csrf())
+                        .headers()
+                        .get("set-cookie"))
                 .contains("Max-Age=0");
         assertThat(who(alice.cookie())).isEqualTo(401);
         assertThat(send("GET", "/who", "", bob.cookie()).body()).isEqualTo("\"bob\"");
@@ -156,15 +167,25 @@ class GateTest {
         Answer bob = logIn("bob", "right");
 
         assertThat(send("POST", "/who", "", alice.cookie()).status()).isEqualTo(403);
-        assertThat(send("POST", "/who", "", alice.cookie(), bob.csrf()).status()).isEqualTo(403);
+        assertThat(send("POST", "/who", "", alice.cookie(), bob.csrf()).status())
+                .isEqualTo(403);
         for (String from : List.of("origin: https://localhost:8080", "origin: null", "sec-fetch-site: same-site")) {
-            assertThat(send("POST", "/who", "", alice.cookie(), alice.csrf(), from).status()).as(from).isEqualTo(403);
-            assertThat(send("POST", "/api/v1/session", credentials("eve", "right"), JSON, from).status()).isEqualTo(403);
+            assertThat(send("POST", "/who", "", alice.cookie(), alice.csrf(), from)
+                            .status())
+                    .as(from)
+                    .isEqualTo(403);
+            assertThat(send("POST", "/api/v1/session", credentials("eve", "right"), JSON, from)
+                            .status())
+                    .isEqualTo(403);
         }
         for (String from : List.of("origin: https://localhost:9644", "sec-fetch-site: same-origin")) {
-            assertThat(send("POST", "/who", "", alice.cookie(), alice.csrf(), from).status()).as(from).isEqualTo(200);
+            assertThat(send("POST", "/who", "", alice.cookie(), alice.csrf(), from)
+                            .status())
+                    .as(from)
+                    .isEqualTo(200);
         }
-        assertThat(send("POST", "/api/v1/session", credentials("eve", "right"), "content-type: text/plain").status())
+        assertThat(send("POST", "/api/v1/session", credentials("eve", "right"), "content-type: text/plain")
+                        .status())
                 .isEqualTo(415);
     }
 
@@ -174,7 +195,9 @@ class GateTest {
 
         assertThat(who()).isEqualTo(200);
         assertThat(send("POST", "/who", "", JSON).status()).isEqualTo(403);
-        assertThat(send("POST", "/who", "", send("GET", "/api/v1/session", "").csrf()).status()).isEqualTo(200);
+        assertThat(send("POST", "/who", "", send("GET", "/api/v1/session", "").csrf())
+                        .status())
+                .isEqualTo(200);
     }
 
     @Test
@@ -306,8 +329,10 @@ class GateTest {
         }
         time.runReady();
 
-        assertThat(answers).allSatisfy(answer -> assertThat(answer.join().status()).isEqualTo(200));
-        assertThat(send("POST", "/who", "", basic("alice", "right"), JSON).status()).isEqualTo(200);
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(answer.join().status()).isEqualTo(200));
+        assertThat(send("POST", "/who", "", basic("alice", "right"), JSON).status())
+                .isEqualTo(200);
         assertThat(send("POST", "/who", "", basic("alice", "right")).status()).isEqualTo(415);
         assertThat(login.attempts).isEqualTo(1);
         assertThat(who(basic("alice", "wrong"))).isEqualTo(401);

@@ -2,6 +2,7 @@ package io.moldau.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.HttpConfig;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
 
 class HttpPortTest {
 
@@ -279,8 +279,8 @@ class HttpPortTest {
 
     @Test
     void anAddressInUseIsNamed() {
-        assertThatThrownBy(() -> open(
-                        new HostPort("no-such-host.invalid", 0), new HostCheck(Set::of), new Site(List.of())))
+        assertThatThrownBy(() ->
+                        open(new HostPort("no-such-host.invalid", 0), new HostCheck(Set::of), new Site(List.of())))
                 .hasMessage("moldau.http.host=no-such-host.invalid: there is no such host");
         assertThatThrownBy(() -> open(port.address(), new HostCheck(Set::of), new Site(List.of())))
                 .isInstanceOf(BindException.class)

@@ -12,9 +12,12 @@ class LoginListenerTest {
 
     private static LoginListener choose(String listeners, String mechanisms, Map<String, String> file) {
         BrokerConfig config = BrokerConfig.of(Map.of(
-                "listeners", "PLAINTEXT://localhost:9092" + listeners,
-                "sasl.enabled.mechanisms", mechanisms,
-                "ssl.truststore.location", "trust.jks"));
+                "listeners",
+                "PLAINTEXT://localhost:9092" + listeners,
+                "sasl.enabled.mechanisms",
+                mechanisms,
+                "ssl.truststore.location",
+                "trust.jks"));
         return new LoginListener(config.settings(), config.network().advertised(), file);
     }
 
@@ -42,7 +45,8 @@ class LoginListenerTest {
 
         assertThat(choose(listener, "PLAIN,GSSAPI,SCRAM-SHA-256", Map.of()).mechanisms())
                 .containsExactly("SCRAM-SHA-256");
-        assertThat(choose(listener, "PLAIN", Map.of("security.protocol", "SASL_PLAINTEXT")).mechanisms())
+        assertThat(choose(listener, "PLAIN", Map.of("security.protocol", "SASL_PLAINTEXT"))
+                        .mechanisms())
                 .containsExactly("PLAIN");
     }
 }

@@ -21,8 +21,10 @@ class HttpConfigTest {
     @Test
     void aPortForThisMachineNeedsNeitherTlsNorALogin() {
         for (String host : List.of("localhost", "127.0.0.1", "::1")) {
-            assertThat(http("host=" + host, "actions.enable=true").allowsActions()).isTrue();
-            assertThat(http("host=" + host, "login.enable=true").protection().hasLogin()).isTrue();
+            assertThat(http("host=" + host, "actions.enable=true").allowsActions())
+                    .isTrue();
+            assertThat(http("host=" + host, "login.enable=true").protection().hasLogin())
+                    .isTrue();
         }
     }
 

@@ -204,8 +204,7 @@ public final class Dev implements Callable<Integer> {
         HttpConfig http = BrokerConfig.of(properties, overrides).http();
         // An override may open the port to other machines, which must not be able to change the cluster unasked.
         properties.setProperty(
-                "moldau.http.actions.enable",
-                Boolean.toString(http.protection().hasLogin() || !http.isExposed()));
+                "moldau.http.actions.enable", Boolean.toString(http.protection().hasLogin() || !http.isExposed()));
         hasHttps = http.protection().hasTls();
         return BrokerConfig.of(properties, overrides);
     }
