@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -221,9 +222,17 @@ public final class Settings {
 
     /** Every key that clients see, in the order of the table; then all other settings. */
     public List<ConfigEntry> entries() {
+        return entries(name -> true);
+    }
+
+    /** Those of {@link #entries()} whose names are wanted; the others cost next to nothing. */
+    public List<ConfigEntry> entries(Predicate<String> wanted) {
         Stream<ConfigKey> known = table.keys().stream()
+                .filter(key -> wanted.test(key.name()))
                 .filter(key -> !(key.isHidden() || key.scope() == UpdateScope.RUNTIME_ONLY) || isSet(key.name()));
-        return Stream.concat(known, unknownKeys(layers)).map(this::entry).toList();
+        return Stream.concat(known, unknownKeys(layers).filter(key -> wanted.test(key.name())))
+                .map(this::entry)
+                .toList();
     }
 
     /** The settings in these layers that are not in the table. */

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Lists every setting of a topic, a group, a subscription or this broker, with its value in force, its source and its documentation; and the
@@ -119,10 +120,10 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
                         .build();
             }
             boolean isBroker = requested.type() == ConfigResource.BROKER;
-            List<DescribeConfigsResourceResult> configs = entries(requested).stream()
-                    .filter(entry -> keys.isEmpty() || keys.contains(entry.key().name()))
-                    .map(entry -> describe(message, version, entry, isBroker))
-                    .toList();
+            List<DescribeConfigsResourceResult> configs =
+                    entries(requested, name -> keys.isEmpty() || keys.contains(name)).stream()
+                            .map(entry -> describe(message, version, entry, isBroker))
+                            .toList();
             return result.configs(configs).build();
         } catch (ApiException e) {
             return result.errorCode(e.error().code())
@@ -131,23 +132,25 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
         }
     }
 
-    private List<ConfigEntry> entries(ConfigResource resource) {
+    private List<ConfigEntry> entries(ConfigResource resource, Predicate<String> wanted) {
         switch (resource.type()) {
             case ConfigResource.TOPIC -> {
                 resource.requireTopic(metadata.image());
-                return topics.of(resource.name()).settings().entries();
+                return topics.of(resource.name()).settings().entries(wanted);
             }
             case ConfigResource.BROKER -> {
                 Settings settings = broker.get().settings();
                 return resource.brokerEntity(brokerId).equals(ConfigEntity.defaultBroker())
-                        ? settings.entriesOf(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
-                        : settings.entries();
+                        ? settings.entriesOf(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG).stream()
+                                .filter(entry -> wanted.test(entry.key().name()))
+                                .toList()
+                        : settings.entries(wanted);
             }
             default -> {
                 NamedSettings stored = named.ofType(resource.type()).orElseThrow(resource::unsupported);
                 return NamedResources.validator(resource, broker.get().settings())
                         .inForce(stored.of(resource.name()))
-                        .entries();
+                        .entries(wanted);
             }
         }
     }
