@@ -11,6 +11,7 @@ import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.cli.records.FakeTopic;
 import io.moldau.cli.topic.TopicDescribe;
+import io.moldau.cli.topic.TopicList;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.ClusterReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -69,6 +70,54 @@ class ApiTest {
                         "[{\"group\":\"billing\",\"state\":\"Empty\",\"partitions\":2,\"lag\":3,\"lag_seconds\":30,\"type\":\"classic\"}]\n");
         assertThat(get("/groups/billing")).contains("\"committed\":1,\"end\":3,\"lag\":2,\"lag_seconds\":30");
         assertThat(get("/offsets")).contains("{\"topic\":\"orders\",\"partition\":1,\"start\":5,\"end\":6}");
+    }
+
+    @Test
+    void theDetailsOfTopicsAreThoseOfTheCommand() {
+        admin.override("orders", "retention.ms", "7200000");
+        admin.override("orders", "retention.bytes", "-1");
+        admin.override("orders", "cleanup.policy", "delete");
+        TopicPartition first = new TopicPartition("orders", 0);
+        for (int broker = 1; broker <= 2; broker++) {
+            var log = new LogDirDescription.ReplicaLog(1024L * broker, 0, false);
+            admin.logs.directories.add(new LogDirDescription(broker, "/d", true, -1, -1, Map.of(first, log)));
+        }
+        admin.groups.group("idle").group("billing").offsets("billing").put(first, 0L);
+        FakeConsole json = new FakeConsole();
+        json.run(c -> new TopicList(c, bootstrap -> admin), "--details", "--format", "json");
+        FakeConsole text = new FakeConsole();
+        text.run(c -> new TopicList(c, bootstrap -> admin), "--details");
+
+        assertThat(get("/topics?details=true"))
+                .isEqualTo(json.out())
+                .contains("\"bytes\":2048,\"disk_bytes\":3072,\"cleanup_policy\":\"delete\",\"retention_ms\":7200000,"
+                        + "\"retention_bytes\":-1,\"groups\":[\"billing\"]");
+        assertThat(text.out()).containsPattern("orders +2 +1 +2 KiB +3 KiB +delete +2 h +unlimited +billing");
+    }
+
+    @Test
+    void theGroupsOfATopicCountOnlyTheirLagInIt() {
+        admin.topic("other", 1).logs.log("orders", 0, 0, 10_000, 20_000).log("other", 0, 0, 10_000);
+        admin.groups.group("billing").group("elsewhere");
+        admin.groups
+                .offsets("billing")
+                .putAll(Map.of(new TopicPartition("orders", 0), 1L, new TopicPartition("other", 0), 0L));
+        admin.groups.offsets("elsewhere").put(new TopicPartition("other", 0), 0L);
+
+        assertThat(get("/topics/orders/groups"))
+                .contains("\"billing\",\"state\":\"Empty\",\"partitions\":1,\"lag\":1,")
+                .doesNotContain("elsewhere");
+    }
+
+    @Test
+    void aKeyThatIsSetToItsDefaultSaysSo() {
+        admin.override("orders", "min.insync.replicas", "1");
+        admin.override("orders", "retention.ms", "1000");
+
+        assertThat(get("/topics/orders/config"))
+                .contains(
+                        "\"1\",\"source\":\"topic\",\"is_default\":true",
+                        "\"1000\",\"source\":\"topic\",\"is_default\":false");
     }
 
     /** A browser turns a path that ends in .. into another one. */

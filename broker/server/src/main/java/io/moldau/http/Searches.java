@@ -82,7 +82,7 @@ final class Searches implements Resource {
                     MAX_SEARCHES + " searches are running here; end one, or wait");
         }
         Entry entry = new Entry(query.visitor().name(), search);
-        advance(entry, admin); // the brokers' first answer refuses an invalid pattern
+        advance(entry, admin); // the brokers' first answer usually refuses an invalid pattern
         if (entries.size() >= MAX_SEARCHES) {
             entries.values().stream()
                     .filter(each -> each.ended)
