@@ -1,35 +1,40 @@
 // Consumer groups, and how far they are behind.
 import { h } from '/lib/preact.js'
-import { path, read } from '/api.js'
-import { Chart, Spark } from '/chart.js'
-import { count, counted, duration } from '/format.js'
-import { Badge, Command, Live, Missing, Notice, Table, Tiles } from '/parts.js'
+import { resetGroup } from '/actions.js'
+import { read } from '/api.js'
+import { History } from '/chart.js'
+import { ActionButton } from '/dialog.js'
+import { count, counted, duration, sum } from '/format.js'
+import { Badge, Command, Heading, Live, Missing, Notice, Tiles, link } from '/parts.js'
+import { Table, number, text } from '/table.js'
 
 const State = ({ state }) => h(Badge, { kind: state === 'Stable' ? 'good' : state === 'Empty' ? '' : 'warn' }, state)
 
 const nothing = h(Notice, { title: 'There are no groups yet' },
   'Consume as a member of one: ', h(Command, null, 'bin/moldau consume greetings --group readers --from beginning'))
 
-const list = lags => [h(Missing, { brokers: lags.missing }), h(Table, {
+/** The rows of /lag, or those of one topic. */
+export const GroupTable = ({ rows, empty }) => [h(Missing, { brokers: rows.missing }), h(Table, {
   caption: 'Groups',
   untitled: true,
   search: 'Search groups',
-  empty: lags.missing.length ? null : nothing,
-  rows: lags,
+  empty: rows.missing.length ? null : empty,
+  rows,
+  id: row => row.group,
   columns: [
-    { name: 'Group', value: row => row.group, view: row => h('a', { href: '#' + path('groups', row.group) }, row.group) },
-    { name: 'State', value: row => row.state, view: row => h(State, row) },
-    { name: 'Type', value: row => row.type },
-    { name: 'Partitions', value: row => row.partitions, view: row => count(row.partitions), number: true },
-    { name: 'Lag', value: row => row.lag, view: row => counted(row.lag, 'record'), number: true },
-    { name: 'Behind by', value: row => row.lag_seconds, view: row => duration(row.lag_seconds), number: true },
-    { name: 'Lag over time', value: row => row.lag, view: row => h(Spark, { name: 'lag ' + row.group }) }
+    text('Group', 'group', group => link('groups', group)),
+    text('State', 'state', state => h(State, { state })),
+    text('Type', 'type'),
+    number('Partitions', 'partitions'),
+    number('Lag', 'lag', lag => counted(lag, 'record')),
+    number('Behind by', 'lag_seconds', duration)
   ]
 })]
 
-export const Groups = () => [h('h1', null, 'Groups'), h(Live, { load: () => read('/lag'), view: list })]
-
-const sum = rows => rows.reduce((total, row) => total + (row.lag || 0), 0)
+export const Groups = () => [
+  h(Heading, { title: 'Groups' }),
+  h(Live, { load: () => read('/lag'), view: rows => h(GroupTable, { rows, empty: nothing }) })
+]
 
 const listed = names => names.join(', ') || '–'
 
@@ -51,13 +56,13 @@ const Targets = ({ group }) => group.type === 'consumer' && group.members.length
   search: 'Search targets',
   rows: group.members,
   columns: [
-    { name: 'Member', value: row => row.member },
-    { name: 'Type', value: row => row.type || '–' },
+    text('Member', 'member'),
+    text('Type', 'type'),
     { name: 'Epoch', value: row => row.epoch, number: true },
     { name: 'Progress', value: row => row.progress, view: row => h(Badge, { kind: row.progress === 'settled' ? 'good' : 'warn' }, row.progress) },
-    { name: 'Rack', value: row => row.rack || '–' },
+    text('Rack', 'rack'),
     { name: 'Topics', value: row => listed(row.topics) },
-    { name: 'Pattern', value: row => row.pattern || '–' },
+    text('Pattern', 'pattern'),
     { name: 'Target', value: row => listed(row.target) }
   ]
 })
@@ -66,31 +71,41 @@ const protocol = group => group.type === 'consumer'
   ? `Type consumer, assignor ${group.protocol}, epoch ${group.epoch}, target epoch ${group.target_epoch}`
   : 'Type classic' + (group.protocol && `, protocol ${group.protocol}`)
 
+const lag = group => sum(group.partitions, row => row.lag)
+
+/** Null if that is unknown for a partition that lags, as for a visitor who may not read its records. */
+const behind = ({ partitions }) => (partitions.some(row => row.lag > 0 && row.lag_seconds == null)
+  ? null
+  : partitions.reduce((most, row) => Math.max(most, row.lag_seconds || 0), 0))
+
 const one = group => [
   h(Missing, { brokers: group.missing }),
-  h('p', { class: 'quiet' }, protocol(group)),
+  h('div', { class: 'toolbar apart' },
+    h('span', { class: 'quiet' }, protocol(group)),
+    h(ActionButton, { action: resetGroup(group.group, [...new Set(group.partitions.map(row => row.topic))]) })),
   h(Holders, { group }),
   h(Tiles, { tiles: [
-    ['State', h(State, group)],
+    ['State', h(State, { state: group.state })],
     ['Members', count(group.members.length)],
-    ['Lag', count(sum(group.partitions)), 'records'],
-    ['Behind by', duration(group.partitions.reduce((most, row) => Math.max(most, row.lag_seconds || 0), 0))],
-    ['Coordinator', `broker ${group.coordinator}`]
+    ['Lag', count(lag(group)), 'records'],
+    ['Behind by', duration(behind(group))],
+    ['Coordinator', link('brokers', group.coordinator, `broker ${group.coordinator}`)]
   ] }),
-  h(Chart, { name: 'lag ' + group.group, title: 'Lag in records', format: count }),
+  h(History, { of: { group: group.group }, now: { lag: lag(group) } }),
   h(Table, {
     caption: 'Partitions',
     search: 'Search partitions',
     rows: group.partitions,
+    id: row => `${row.topic}-${row.partition}`,
     empty: h(Notice, { title: 'The group has not committed any offset' }, 'Its lag is known from its first commit on.'),
     columns: [
-      { name: 'Topic', value: row => row.topic, view: row => h('a', { href: '#' + path('topics', row.topic) }, row.topic) },
-      { name: 'Partition', value: row => row.partition },
-      { name: 'Committed', value: row => row.committed, view: row => count(row.committed), number: true },
-      { name: 'End', value: row => row.end, view: row => count(row.end), number: true },
-      { name: 'Lag', value: row => row.lag, view: row => count(row.lag), number: true },
-      { name: 'Behind by', value: row => row.lag_seconds, view: row => duration(row.lag_seconds), number: true },
-      { name: 'Member', value: row => row.member, view: row => row.member || '–' }
+      text('Topic', 'topic', topic => link('topics', topic)),
+      number('Partition', 'partition'),
+      number('Committed', 'committed'),
+      number('End', 'end'),
+      number('Lag', 'lag'),
+      number('Behind by', 'lag_seconds', duration),
+      text('Member', 'member')
     ]
   }),
   h(Table, {
@@ -98,9 +113,9 @@ const one = group => [
     rows: group.members,
     empty: h(Notice, { title: 'No member is connected' }, 'The group keeps its offsets; a consumer that joins continues from them.'),
     columns: [
-      { name: 'Member', value: row => row.member },
-      { name: 'Client', value: row => row.client },
-      { name: 'Host', value: row => row.host },
+      text('Member', 'member'),
+      text('Client', 'client'),
+      text('Host', 'host'),
       { name: 'Partitions', value: row => row.partitions.length, view: row => listed(row.partitions) }
     ]
   }),
@@ -108,6 +123,6 @@ const one = group => [
 ]
 
 export const Group = ({ name }) => [
-  h('h1', null, h('a', { href: '#/groups' }, 'Groups'), ' / ', name),
+  h(Heading, { title: name, parent: ['groups', 'Groups'] }),
   h(Live, { load: () => read('/groups?' + new URLSearchParams({ group: name })), view: one })
 ]

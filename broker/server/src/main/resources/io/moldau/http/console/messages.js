@@ -1,78 +1,37 @@
 // The records of a topic: from where the reader wants, filtered, or live.
 import { Component, h } from '/lib/preact.js'
-import { path, read } from '/api.js'
-import { bytes, count, counted, sentence, time } from '/format.js'
-import { Notice } from '/parts.js'
+import { FORBIDDEN, events, path, read } from '/api.js'
+import { counted } from '/format.js'
+import { Failure, Loading, Notice } from '/parts.js'
+import { Records } from '/records.js'
 
 const PAGE = 50
 const KEPT = 500
 const LIVE_MS = 1000
-const PREVIEW = 200
-const FORBIDDEN = 403
 
 const STARTS = { latest: 'Latest', beginning: 'Oldest', offset: 'Offset', time: 'Time' }
 
-/** Text, or JSON in a readable form. */
-function pretty(text) {
-  try {
-    const value = JSON.parse(text)
-    return typeof value === 'object' ? JSON.stringify(value, null, 2) : text
-  } catch {
-    return text
-  }
-}
-
-function Field({ record, name }) {
-  const binary = record[name + '_base64']
-  if (binary != null) return h('span', null, h('small', { class: 'quiet' }, 'base64 '), binary.slice(0, PREVIEW))
-  if (record[name] == null) return h('span', { class: 'quiet' }, 'null')
-  return record[name].slice(0, PREVIEW) + (record[name].length > PREVIEW ? ' …' : '')
-}
-
-/** What the broker left out because it is long. */
-const Rest = ({ record, name }) => record[name + '_bytes'] != null &&
-  h('p', { class: 'quiet' }, `Only the start of the ${name} is shown: it has ${bytes(record[name + '_bytes'])}.`)
-
-class Record extends Component {
-  render({ record }, { open }) {
-    const headers = Object.entries(record.headers)
-    return [
-      h('tr', { class: 'record', onClick: () => this.setState({ open: !open }) },
-        h('td', null, h('button', { type: 'button', class: 'more', 'aria-expanded': !!open, 'aria-label': `Record ${record.offset}` }, open ? '▾' : '▸')),
-        h('td', null, time(record.timestamp)),
-        h('td', { class: 'number' }, record.partition),
-        h('td', { class: 'number' }, count(record.offset)),
-        h('td', { class: 'text' }, h(Field, { record, name: 'key' })),
-        h('td', { class: 'text wide' }, h(Field, { record, name: 'value' }))),
-      open && h('tr', { class: 'whole' }, h('td', { colspan: 6 },
-        h('dl', null,
-          h('dt', null, 'Place'), h('dd', null, `partition ${record.partition}, offset ${record.offset}`),
-          h('dt', null, 'Key'), h('dd', null, record.key ?? record.key_base64 ?? 'null', h(Rest, { record, name: 'key' })),
-          headers.map(([key, value]) => [h('dt', null, `Header ${key}`), h('dd', null, String(value))]),
-          record.headers_count != null && [h('dt', null, 'Headers'), h('dd', null, `${count(record.headers_count)} in all; only the first are shown`)]),
-        h(Rest, { record, name: 'value' }),
-        h('pre', { tabindex: 0 }, pretty(record.value ?? record.value_base64 ?? 'null'))))
-    ]
-  }
-}
-
 export class Messages extends Component {
   state = { start: 'latest', at: '', partition: '', filter: '', records: null, live: false }
+
+  refresh = () => this.state.start === 'latest' && !this.state.live && this.load()
 
   componentDidMount() {
     this.load()
     this.onKey = event => {
       if (event.key === '/' && !/INPUT|SELECT|TEXTAREA/.test(event.target.tagName)) {
         event.preventDefault()
-        this.search.focus()
+        this.search?.focus()
       }
     }
     addEventListener('keydown', this.onKey)
+    events.addEventListener('changed', this.refresh)
   }
 
   componentWillUnmount() {
     this.stop()
     removeEventListener('keydown', this.onKey)
+    events.removeEventListener('changed', this.refresh)
   }
 
   stop() {
@@ -82,7 +41,7 @@ export class Messages extends Component {
 
   from() {
     const { start, at } = this.state
-    if (start === 'offset') return at || '0'
+    if (start === 'offset') return `offset:${at || 0}`
     if (start === 'time') return at ? new Date(at).toISOString() : 'beginning'
     return start
   }
@@ -99,7 +58,7 @@ export class Messages extends Component {
       this.setState({ busy: false, error: null, next: page.next, atEnd: page.at_end })
       return page
     } catch (error) {
-      if (request === this.request) this.setState({ busy: false, error: error.message, live: false, refused: error.status === FORBIDDEN })
+      if (request === this.request) this.setState({ busy: false, error, live: false })
       return null
     }
   }
@@ -159,26 +118,22 @@ export class Messages extends Component {
     if (!atEnd) return h(Notice, { title: `Nothing found in ${counted(scanned, 'record')}` }, 'There is more to search.')
     return filter
       ? h(Notice, { title: `None of ${counted(scanned, 'record')} has “${filter}”` },
-        start === 'latest' ? 'Only the latest were searched. Begin with the oldest to search all.' : 'The filter looks for exactly this text.')
+        start === 'latest' ? ['Only the latest were searched. ', h('a', { href: '#' + path('topics', this.props.topic, 'search') }, 'Search the whole topic')] : 'The filter looks for exactly this text.')
       : h(Notice, { title: 'There are no records here' }, 'Choose an earlier start, or write some.')
   }
 
   render(_, state) {
-    const { records, error, refused, busy, live, atEnd, scanned, start } = state
-    if (refused) return h(Notice, { title: sentence(error) })
+    const { records, error, busy, live, atEnd, scanned, start } = state
+    if (error?.status === FORBIDDEN) return h(Failure, { error })
     const newestFirst = live || start === 'latest'
     const shown = records && (newestFirst ? [...records].reverse() : records)
     return h('div', null,
       this.controls(state),
-      error && h(Notice, { kind: 'bad', title: sentence(error) }),
-      !records && !error && h('p', { class: 'quiet', role: 'status' }, 'Loading …'),
+      error && h(Failure, { error }),
+      !records && !error && h(Loading),
       records && !records.length && !busy && this.nothing(state),
-      shown && shown.length > 0 && h('div', { class: 'scroll', tabindex: -1 }, h('table', { class: 'messages' },
-        h('caption', null, `${counted(shown.length, 'record')}, ${newestFirst ? 'newest' : 'oldest'} first`),
-        h('thead', null, h('tr', null, ['', 'Time', 'Partition', 'Offset', 'Key', 'Value'].map((name, index) =>
-          h('th', { key: name, scope: 'col', class: index === 2 || index === 3 ? 'number' : '' }, name)))),
-        h('tbody', null, shown.map(record => h(Record, { key: `${record.partition}:${record.offset}`, record }))))),
-      records && !live && start !== 'latest' && !atEnd && h('button', { type: 'button', disabled: busy, onClick: () => this.more() },
+      shown && h(Records, { records: shown, caption: `${counted(shown.length, 'record')}, ${newestFirst ? 'newest' : 'oldest'} first` }),
+      records && !live && start !== 'latest' && !atEnd && h('button', { type: 'button', 'aria-disabled': !!busy, onClick: () => busy || this.more() },
         busy ? 'Reading …' : `Continue after ${counted(scanned, 'record')}`))
   }
 }

@@ -1,41 +1,67 @@
 // The parts that pages are made of.
 import { Component, h } from '/lib/preact.js'
-import { read } from '/api.js'
+import { FORBIDDEN, events, path, readOrNone } from '/api.js'
 import { sentence } from '/format.js'
 
-/** Loads data again and again while it is shown: props load, view, and every (ms). */
+/** A page that is slow to load is loaded less often, so that open consoles do not keep a large cluster busy. */
+const PAUSE_PER_LOAD = 4
+
+/** Each refusal is a line in the audit log. */
+const REFUSED_MS = 60000
+
+/**
+ * Loads data again and again while it is seen, and at once after an action: props load, view, every (ms), and perhaps
+ * refused, which takes the place of the broker's refusal.
+ */
 export class Live extends Component {
+  refresh = () => this.tick()
+
   componentDidMount() {
+    events.addEventListener('changed', this.refresh)
+    document.addEventListener('visibilitychange', this.refresh)
     this.tick()
   }
 
   componentWillUnmount() {
-    this.ended = true
+    events.removeEventListener('changed', this.refresh)
+    document.removeEventListener('visibilitychange', this.refresh)
+    this.turn = null
     clearTimeout(this.timer)
   }
 
   async tick() {
+    clearTimeout(this.timer)
+    if (document.hidden && this.state.data) return
+    const turn = (this.turn = { began: performance.now() })
     let next
     try {
       next = { data: await this.props.load(), error: null }
     } catch (error) {
-      next = { error: error.message }
+      next = error.status === FORBIDDEN ? { error, data: null } : { error }
     }
-    if (this.ended) return
+    if (turn !== this.turn) return
     this.setState(next)
-    this.timer = setTimeout(() => this.tick(), this.props.every || 3000)
+    const every = next.error?.status === FORBIDDEN ? REFUSED_MS : this.props.every || 3000
+    this.timer = setTimeout(this.refresh, Math.max(every, PAUSE_PER_LOAD * (performance.now() - turn.began)))
   }
 
-  render({ view }, { data, error }) {
+  render({ view, refused }, { data, error }) {
     return h('div', { class: error && data ? 'stale' : '' },
-      error && h(Notice, { kind: 'bad', title: sentence(error) }, 'The console keeps trying.'),
-      data ? view(data) : !error && h('p', { class: 'quiet', role: 'status' }, 'Loading …'))
+      error && ((error.status === FORBIDDEN && refused) || h(Failure, { error }, 'The console keeps trying.')),
+      data ? view(data) : !error && h(Loading))
   }
 }
+
+export const Loading = () => h('p', { class: 'quiet', role: 'status' }, 'Loading …')
 
 export const Notice = ({ kind, title, children }) =>
   h('div', { class: `notice ${kind || ''}`, role: kind === 'bad' ? 'alert' : undefined },
     h('strong', null, title), children && h('div', null, children))
+
+/** An error of the API in the place of what was asked for. A refusal is no fault, and does not look like one. */
+export const Failure = ({ error, children }) => (error.status === FORBIDDEN
+  ? h('div', { role: 'alert' }, h(Notice, { kind: 'warn', title: 'Not allowed' }, sentence(error.message)))
+  : h(Notice, { kind: 'bad', title: sentence(error.message) }, children))
 
 /** Names the brokers that did not answer, each with a reason. */
 export const Missing = ({ brokers }) => brokers.map(({ broker, reason }) =>
@@ -44,7 +70,7 @@ export const Missing = ({ brokers }) => brokers.map(({ broker, reason }) =>
 /** A command line for this cluster: it names a broker unless that is where the command looks anyway. */
 export class Command extends Component {
   async componentDidMount() {
-    const [broker] = await read('/brokers').catch(() => [])
+    const [broker] = await readOrNone('/brokers')
     if (broker && broker.address !== 'localhost:9092') this.setState({ option: ` -b ${broker.address}` })
   }
 
@@ -53,59 +79,48 @@ export class Command extends Component {
   }
 }
 
+/** Browsers offer their clipboard only to pages of localhost and of https; the older way works on all. */
+async function copy(text) {
+  if (navigator.clipboard) return navigator.clipboard.writeText(text)
+  document.addEventListener('copy', event => {
+    event.preventDefault()
+    event.clipboardData.setData('text/plain', text)
+  }, { once: true })
+  if (!document.execCommand('copy')) throw new Error('the browser refuses to copy')
+}
+
+const COPIED_MS = 2000
+
+/** A button that copies the prop text, which is a what. */
+export class Copy extends Component {
+  async copy() {
+    this.setState({ said: await copy(this.props.text).then(() => 'Copied', () => 'Not copied') })
+    setTimeout(() => this.setState({ said: null }), COPIED_MS)
+  }
+
+  render({ what }, { said }) {
+    return h('button', { type: 'button', class: 'small', 'aria-live': 'polite', onClick: () => this.copy() }, said || `Copy ${what}`)
+  }
+}
+
 export const Badge = ({ kind, children }) => h('span', { class: `badge ${kind || ''}` }, children)
+
+/** A link to the page of a broker, topic, group or job. */
+export const link = (page, name, text = name) => h('a', { href: '#' + path(page, name) }, text)
+
+/** The title of a page, below the list that is its parent ([page, title]), and its actions as children. */
+export const Heading = ({ title, parent, children }) => h('div', { class: 'heading' },
+  h('h1', null, parent && [h('a', { href: `#/${parent[0]}` }, parent[1]), ' / '], title),
+  h('div', { class: 'buttons' }, children))
+
+/** The parts of a page, by their names in the address. */
+export const Parts = ({ page, name, parts, part }) => h('nav', { class: 'parts', 'aria-label': 'Parts of the page' },
+  Object.entries(parts).map(([key, title]) =>
+    h('a', { key, href: '#' + path(page, name) + (key && '/' + key), 'aria-current': key === part ? 'page' : undefined }, title)))
 
 export const Tiles = ({ tiles }) =>
   h('dl', { class: 'tiles' }, tiles.map(([name, value, note]) =>
     h('div', { key: name }, h('dt', null, name), h('dd', null, value, note && h('small', null, note)))))
 
-const SHOWN = 100
-
-/**
- * A table that its reader can sort and search. A column has a name and a value (of a row); perhaps a view, which shows it
- * in another way, and number: true, which aligns it. A table below a title of the same words is untitled.
- */
-export class Table extends Component {
-  state = { sorted: null, down: false, search: '', shown: SHOWN }
-
-  sort(index) {
-    const column = this.props.columns[index]
-    this.setState(({ sorted, down }) => ({ sorted: index, down: sorted === index ? !down : !!column.number }))
-  }
-
-  rows() {
-    const { sorted, down, search } = this.state
-    const { columns, rows } = this.props
-    const found = search
-      ? rows.filter(row => columns.some(column => String(column.value(row)).toLowerCase().includes(search.toLowerCase())))
-      : [...rows]
-    if (sorted == null) return found
-    const of = columns[sorted].value
-    const compare = (a, b) => (a == null) - (b == null) || (typeof a === 'number' ? a - b : String(a).localeCompare(b))
-    return found.sort((a, b) => (down ? -1 : 1) * compare(of(a), of(b)))
-  }
-
-  render({ columns, rows, caption, untitled, search: searchable, empty }, { sorted, down, search, shown }) {
-    if (!rows.length) return empty || h('p', { class: 'quiet' }, 'There are none.')
-    const found = this.rows()
-    return h('div', null,
-      searchable && rows.length > 10 && h('input', {
-        type: 'search', class: 'search', placeholder: searchable, 'aria-label': searchable, value: search,
-        onInput: event => this.setState({ search: event.target.value, shown: SHOWN })
-      }),
-      h('div', { class: 'scroll', tabindex: -1 }, h('table', null,
-        h('caption', { class: untitled ? 'unseen' : '' }, caption),
-        h('thead', null, h('tr', null, columns.map((column, index) =>
-          h('th', {
-            key: column.name, scope: 'col', class: column.number ? 'number' : '',
-            'aria-sort': sorted === index ? (down ? 'descending' : 'ascending') : undefined
-          }, h('button', { type: 'button', onClick: () => this.sort(index) }, column.name))))),
-        h('tbody', null, found.slice(0, shown).map((row, index) =>
-          h('tr', { key: row.key || index }, columns.map(column =>
-            h('td', { key: column.name, class: column.number ? 'number' : '', 'data-name': column.name },
-              column.view ? column.view(row) : column.value(row)))))))),
-      !found.length && h('p', { class: 'quiet' }, `Nothing has “${search}”.`),
-      found.length > shown && h('button', { type: 'button', onClick: () => this.setState({ shown: shown + 10 * SHOWN }) },
-        `Show more of ${found.length}`))
-  }
-}
+export const Progress = ({ percent }) => h('span', { class: 'gauge' },
+  h('progress', { max: 100, value: Number(percent ?? 0), 'aria-label': 'Progress' }), ` ${Math.floor(percent ?? 0)} %`)

@@ -1,43 +1,74 @@
-// Topics, and one topic with its partitions, settings and records.
-import { h } from '/lib/preact.js'
-import { latest, path, read } from '/api.js'
-import { Chart, Spark } from '/chart.js'
-import { count, rate } from '/format.js'
+// Topics, and one topic with its partitions, groups, settings and records.
+import { Component, h } from '/lib/preact.js'
+import { configureTopic, createTopic, electLeaders, produce } from '/actions.js'
+import { path, read, readOrNone, session } from '/api.js'
+import { History } from '/chart.js'
+import { ActionButton } from '/dialog.js'
+import { NOTHING, byteRate, bytes, count, millis, rate, span, sum } from '/format.js'
+import { GroupTable } from '/groups.js'
 import { Messages } from '/messages.js'
-import { Badge, Command, Live, Missing, Notice, Table, Tiles } from '/parts.js'
+import { Badge, Command, Heading, Live, Missing, Notice, Parts, Tiles, link } from '/parts.js'
+import { Search } from '/search.js'
+import { Settings } from '/settings.js'
+import { Table, number, text } from '/table.js'
+
+const NAMED_GROUPS = 2
 
 async function load() {
-  const [topics, offsets] = await Promise.all(['/topics?internal=true', '/offsets'].map(read))
-  const records = new Map()
-  for (const { topic, start, end } of offsets) records.set(topic, (records.get(topic) || 0) + end - start)
-  const rows = topics.map(topic => ({ ...topic, key: topic.topic, records: records.get(topic.topic) }))
-    .sort((a, b) => a.topic.startsWith('__') - b.topic.startsWith('__'))
-  return { rows, missing: offsets.missing }
+  const [topics, rates] = await Promise.all([read('/topics?details=true&internal=true'), readOrNone('/rates')])
+  const byTopic = new Map(rates.map(row => [row.topic, row]))
+  return { rows: topics.map(row => ({ ...byTopic.get(row.topic), ...row })), missing: topics.missing }
 }
 
-const list = ({ rows, missing }) => [h(Missing, { brokers: missing }), h(Table, {
-  caption: 'Topics',
-  untitled: true,
-  search: 'Search topics',
-  empty: h(Notice, { title: 'There are no topics yet' },
-    'Write something: ', h(Command, null, 'echo hello | bin/moldau produce greetings')),
-  rows,
-  columns: [
-    { name: 'Topic', value: row => row.topic, view: row => h('a', { href: '#' + path('topics', row.topic) }, row.topic) },
-    { name: 'Partitions', value: row => row.partitions, view: row => count(row.partitions), number: true },
-    { name: 'Replicas', value: row => row.replication_factor, number: true },
-    { name: 'Offsets in the log', value: row => row.records, view: row => count(row.records), number: true },
-    { name: 'Written', value: row => latest('rate ' + row.topic), view: row => rate(latest('rate ' + row.topic)), number: true },
-    { name: 'Over time', value: row => latest('rate ' + row.topic), view: row => h(Spark, { name: 'rate ' + row.topic }) }
-  ]
-})]
+const deletes = row => row.cleanup_policy?.includes('delete')
 
-export const Topics = () => [h('h1', null, 'Topics'), h(Live, { load, view: list })]
+const retention = row => [row.retention_ms >= 0 && millis(row.retention_ms), row.retention_bytes >= 0 && bytes(row.retention_bytes)]
+  .filter(Boolean).join(' or ') || 'for ever'
 
-const PARTS = { '': 'Partitions', messages: 'Messages', settings: 'Settings' }
+const readers = (groups, { topic }) => (groups.length ? h('span', { class: 'names' },
+  groups.slice(0, NAMED_GROUPS).map(group => link('groups', group)),
+  groups.length > NAMED_GROUPS && h('a', { href: '#' + path('topics', topic, 'groups') }, `${count(groups.length - NAMED_GROUPS)} more`)) : NOTHING)
+
+const COLUMNS = [
+  text('Topic', 'topic', topic => link('topics', topic)),
+  number('Partitions', 'partitions'),
+  number('Replicas', 'replication_factor'),
+  number('Size', 'bytes', bytes),
+  text('Policy', 'cleanup_policy'),
+  {
+    name: 'Retention',
+    number: true,
+    value: row => (!deletes(row) ? null : row.retention_ms < 0 ? Number.MAX_VALUE : row.retention_ms),
+    view: row => (deletes(row) ? retention(row) : NOTHING)
+  },
+  number('Records', 'records_per_second', rate),
+  number('Bytes', 'bytes_per_second', byteRate),
+  text('Read by', 'groups', readers)
+]
+
+class List extends Component {
+  render({ rows, missing }, { internal }) {
+    return [h(Missing, { brokers: missing }), h(Table, {
+      caption: 'Topics',
+      untitled: true,
+      search: 'Search topics and their groups',
+      empty: h(Notice, { title: 'There are no topics yet' },
+        'Write something: ', h(Command, null, 'echo hello | bin/moldau produce greetings')),
+      rows: internal ? rows : rows.filter(row => !row.topic.startsWith('__')),
+      id: row => row.topic,
+      columns: COLUMNS
+    }, h('label', { class: 'check' },
+      h('input', { type: 'checkbox', checked: !!internal, onChange: event => this.setState({ internal: event.target.checked }) }), 'Show internal topics'))]
+  }
+}
+
+export const Topics = () => [
+  h(Heading, { title: 'Topics' }, h(ActionButton, { action: createTopic(), primary: true })),
+  h(Live, { load, view: topics => h(List, topics), every: 5000 })
+]
 
 async function loadPartitions(name) {
-  const [topic, offsets] = await Promise.all([read(path('topics', name)), read('/offsets?topic=' + encodeURIComponent(name))])
+  const [topic, offsets] = await Promise.all([read(path('topics', name)), readOrNone('/offsets?topic=' + encodeURIComponent(name))])
   const ranges = new Map(offsets.map(row => [row.partition, row]))
   return { ...topic, missing: offsets.missing, partitions: topic.partitions.map(row => ({ ...ranges.get(row.partition), ...row })) }
 }
@@ -51,42 +82,46 @@ const partitions = topic => [
   h(Tiles, { tiles: [
     ['Partitions', count(topic.partitions.length)],
     ['Replicas', count(topic.replication_factor), 'of each'],
-    ['Offsets in the log', count(topic.partitions.reduce((sum, row) => sum + (row.end - row.start || 0), 0))]
+    ['Offsets in the log', count(sum(topic.partitions, span))]
   ] }),
-  h(Chart, { name: 'rate ' + topic.topic, title: 'Records written', format: rate }),
+  h(History, { of: { topic: topic.topic } }),
   h(Table, {
     caption: 'Partitions',
     search: 'Search partitions',
     rows: topic.partitions,
     columns: [
-      { name: 'Partition', value: row => row.partition },
-      { name: 'Leader', value: row => row.leader, view: row => (row.leader < 0 ? h(Badge, { kind: 'bad' }, 'none') : `broker ${row.leader}`) },
+      text('Partition', 'partition'),
+      text('Leader', 'leader', leader => (leader < 0 ? h(Badge, { kind: 'bad' }, 'none') : link('brokers', leader, `broker ${leader}`))),
       { name: 'Replicas on brokers', value: row => row.in_sync.length, view: row => h(Replicas, { row }) },
-      { name: 'First offset', value: row => row.start, view: row => count(row.start), number: true },
-      { name: 'Next offset', value: row => row.end, view: row => count(row.end), number: true }
+      number('First offset', 'start'),
+      number('Next offset', 'end')
     ]
   })
 ]
 
-const SOURCES = { topic: 'this topic', 'broker-defaults': 'all brokers, at run time', broker: 'the broker, at run time', file: 'the properties of the broker' }
+const unread = h(Notice, { title: 'No group reads this topic' }, 'A group is listed here from its first commit on.')
 
-const settings = name => all => h(Table, {
-  caption: 'Settings that differ from the default',
-  rows: all.filter(row => row.source !== 'default'),
-  empty: h(Notice, { title: 'Everything has its default' },
-    'To change a setting: ', h(Command, null, `bin/moldau topic alter ${name} --set retention.ms=86400000`)),
-  columns: [
-    { name: 'Setting', value: row => row.key, view: row => h('code', null, row.key) },
-    { name: 'Value', value: row => row.value, view: row => h('code', null, row.value) },
-    { name: 'Set by', value: row => SOURCES[row.source] || row.source }
-  ]
-})
+const change = name => session.actions && (row => h(ActionButton, { action: configureTopic(name, row), small: true }, 'Change'))
+
+const PARTS = { '': 'Partitions', messages: 'Messages', search: 'Search', groups: 'Read by', settings: 'Settings' }
+
+function content(name, part) {
+  const live = (load, view, every) => h(Live, { key: part, load, view, every })
+  if (!session.messages && (part === 'messages' || part === 'search')) {
+    return h(Notice, { title: 'This broker does not show the records of topics' }, h('code', null, 'moldau.http.messages.enable'), ' is false.')
+  }
+  switch (part) {
+    case 'messages': return h(Messages, { topic: name })
+    case 'search': return h(Search, { topic: name })
+    case 'groups': return live(() => read(path('topics', name, 'groups')), rows => h(GroupTable, { rows, empty: unread }))
+    case 'settings': return live(() => read(path('topics', name, 'config')), rows => h(Settings, { rows, change: change(name) }), 10000)
+    default: return live(() => loadPartitions(name), partitions)
+  }
+}
 
 export const Topic = ({ name, part }) => [
-  h('h1', null, h('a', { href: '#/topics' }, 'Topics'), ' / ', name),
-  h('nav', { class: 'parts', 'aria-label': 'Parts of the topic' }, Object.entries(PARTS).map(([key, title]) =>
-    h('a', { key, href: '#' + path('topics', name) + (key && '/' + key), 'aria-current': key === part ? 'page' : undefined }, title))),
-  part === 'messages' ? h(Messages, { key: part, topic: name })
-    : part === 'settings' ? h(Live, { key: part, load: () => read(path('topics', name, 'config')), view: settings(name), every: 10000 })
-      : h(Live, { key: part, load: () => loadPartitions(name), view: partitions })
+  h(Heading, { title: name, parent: ['topics', 'Topics'] },
+    [electLeaders, configureTopic, produce].map(action => h(ActionButton, { action: action(name), primary: action === produce }))),
+  h(Parts, { page: 'topics', name, parts: PARTS, part }),
+  content(name, part)
 ]
