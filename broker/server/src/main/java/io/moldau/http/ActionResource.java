@@ -2,11 +2,13 @@ package io.moldau.http;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterAdmin;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.config.ClientConfig;
 import io.moldau.config.KeyTable;
 import io.moldau.producer.ProduceException;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.LogSafe;
 import io.moldau.report.Json;
 import io.moldau.report.NotFoundException;
 import io.moldau.report.Pause;
@@ -24,9 +26,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Previews and runs {@link Actions} as the visitor, below {@code /api/v1/actions}. */
 final class ActionResource implements Resource, AutoCloseable {
+
+    /** Brokers write only denials there by default, and cannot tell a reset from a consumer's commit. */
+    private static final Logger AUDIT = LoggerFactory.getLogger(Access.LOGGER);
 
     static final List<String> PATH = List.of("api", "v1", "actions");
 
@@ -97,6 +104,12 @@ final class ActionResource implements Resource, AutoCloseable {
             outcome = action.preview(admin);
         } else {
             outcome = action.isLasting() ? lasting.run(action, visitor) : action.run(admin);
+            AUDIT.info(
+                    "{} ran action = {} on the HTTP port: {}",
+                    visitor.name().isEmpty() ? "A visitor without a login" : "User = " + LogSafe.safe(visitor.name()),
+                    name,
+                    // The command would hold the record.
+                    LogSafe.safe(name.equals("produce") ? outcome.summary() : action.command()));
         }
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("summary", outcome.summary());
