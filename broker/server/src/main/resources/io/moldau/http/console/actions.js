@@ -112,6 +112,7 @@ export const drainBroker = broker => ({
   title: 'Drain',
   of: `broker ${broker}`,
   confirm: 'Move the replicas',
+  done: 'Begun',
   risky: true,
   fields: [{ name: 'throttle', label: 'Throttle', placeholder: 'none', hint: 'Bytes per second for the copying, such as 50MiB' }],
   args: ({ throttle }) => ({ broker, throttle: optional(throttle) }),
@@ -123,6 +124,7 @@ export const cancelJob = job => ({
   title: 'Cancel job',
   of: job,
   confirm: 'Stop the job',
+  dismiss: 'Let it run',
   risky: true,
   fields: [],
   args: () => ({ job })

@@ -1,7 +1,7 @@
 // The dialog of an action: its arguments, then a preview with the equivalent command, then the confirmation.
 import { Component, h } from '/lib/preact.js'
 import { events, path, send, session } from '/api.js'
-import { isNumber, sentence } from '/format.js'
+import { bytes, isNumber, sentence } from '/format.js'
 import { Copy, Failure, Notice } from '/parts.js'
 import { Table } from '/table.js'
 
@@ -52,8 +52,12 @@ const Changes = ({ rows }) => rows.length > 0 && h(Table, {
   caption: 'Changes',
   untitled: true,
   rows,
-  columns: Object.keys(rows[0]).filter(field => field === 'to' || rows.some(row => (plain(row[field]) ?? '') !== '')).map(field =>
-    ({ name: title(field), number: rows.some(row => isNumber(row[field])), value: row => plain(row[field]) }))
+  columns: Object.keys(rows[0]).filter(field => field === 'to' || rows.some(row => (plain(row[field]) ?? '') !== '')).map(field => ({
+    name: title(field),
+    number: rows.some(row => isNumber(row[field])),
+    value: row => plain(row[field]),
+    view: field === 'bytes' && (row => bytes(row.bytes))
+  }))
 })
 
 class Dialog extends Component {
@@ -111,7 +115,7 @@ class Dialog extends Component {
         h('div', { class: 'outcome', tabindex: -1, ref: outcome => { this.outcome = outcome } },
           error && h(Failure, { error }),
           answer && [
-            !error && h(Notice, done ? { kind: 'good', title: 'Done' } : { title: over ? 'There is nothing to do' : 'Preview: nothing has changed yet' }, sentence(answer.summary)),
+            !error && h(Notice, done ? { kind: 'good', title: action.done || 'Done' } : { title: over ? 'There is nothing to do' : 'Preview: nothing has changed yet' }, sentence(answer.summary)),
             answer.notes.map(note => h(Notice, { key: note, kind: 'warn', title: sentence(note) })),
             h(Changes, { rows: answer.changes }),
             h('div', { class: 'toolbar' }, h('span', { class: 'quiet' }, 'The same at a terminal'), h(Copy, { what: 'command', text: answer.command })),
@@ -120,7 +124,7 @@ class Dialog extends Component {
         h('div', { class: 'buttons' },
           busy && h('span', { class: 'quiet', role: 'status' }, 'Working …'),
           next && h('a', { href: next.href, onClick: () => this.base.close() }, next.text),
-          close(over ? 'Close' : 'Cancel'),
+          close(over ? 'Close' : action.dismiss || 'Cancel'),
           !over && (preview
             ? h('button', { key: 'confirm', type: 'button', class: action.risky ? 'primary risky' : 'primary', 'aria-disabled': !!busy, onClick: click => this.confirm(click) }, action.confirm)
             : h('button', { key: 'preview', type: 'submit', class: 'primary', 'aria-disabled': !!busy }, 'Preview')))))

@@ -19,8 +19,8 @@ export const sum = (rows, value) => rows.reduce((total, row) => total + Number(v
 /** "1 partition", "1,204 partitions". */
 export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`
 
-/** What the broker says begins in lower case, as its commands print it. */
-export const sentence = text => text[0].toUpperCase() + text.slice(1) + (text.endsWith('.') ? '' : '.')
+/** What the broker says begins in lower case, as its commands print it. A name such as orders-0 keeps its case. */
+export const sentence = text => text.replace(/^[a-z](?=[a-z]*(,? |$))/, first => first.toUpperCase()) + (text.endsWith('.') ? '' : '.')
 
 function scaled(value, base, units) {
   let unit = 0

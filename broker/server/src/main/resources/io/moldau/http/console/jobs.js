@@ -13,7 +13,7 @@ const badge = state => h(Badge, { kind: KINDS[state] }, state)
 
 const STATE = text('State', 'state', badge)
 const PROGRESS = text('Progress', 'percent_done', percent => h(Progress, { percent }))
-const ELAPSED = number('Took', 'elapsed_ms', millis)
+const ELAPSED = number('Elapsed', 'elapsed_ms', millis)
 
 const isRunning = job => job.state === 'running'
 
@@ -47,7 +47,7 @@ const one = ({ jobs: [job], tasks, attempts }) => [
     ['State', badge(job.state)],
     ['Done', `${Math.floor(job.percent_done)} %`],
     ['Tasks', count(job.tasks_succeeded), `of ${count(job.tasks)}`],
-    ['Took', millis(job.elapsed_ms)],
+    ['Elapsed', millis(job.elapsed_ms)],
     ['Left', job.left_ms == null ? NOTHING : millis(job.left_ms)]
   ] }),
   h(Table, {
