@@ -3,42 +3,20 @@
 // it in a headless Chromium. Without a Chromium on the PATH, as the API reports it. Arguments: bootstrap address, HTTP address.
 'use strict'
 
-const { execFileSync } = require('child_process')
 const { Kafka, logLevel } = require('kafkajs')
+const { PATIENT, WAIT_MS, browserPath, launch, openPage, tile, until } = require('./browser')
 
 const TOPIC = 'console-orders'
 const BEHIND = 123
 const SCRIPT = '<img src="/none" onerror="alert(1)">'
 const GROUP = `console readers/é ${SCRIPT}`
-const WAIT_MS = 240000
-// By default kafkajs waits one second for a connection, and about ten for a coordinator.
-const PATIENT = { connectionTimeout: WAIT_MS, retry: { retries: 15 } }
 
 const [bootstrap, http] = process.argv.slice(2)
-
-function browserPath() {
-  for (const name of ['chromium', 'chromium-browser', 'google-chrome']) {
-    try {
-      return execFileSync('which', [name], { encoding: 'utf8' }).trim()
-    } catch {
-      // The next name may be on the PATH.
-    }
-  }
-  return null
-}
 
 async function get(path) {
   const response = await fetch(http + path)
   if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`)
   return response
-}
-
-async function until(what, condition) {
-  const deadline = Date.now() + WAIT_MS
-  while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`waited in vain for ${what}`)
-    await new Promise(resolve => setTimeout(resolve, 100))
-  }
 }
 
 /** Reads the topic as a member of the group until nothing is left, and leaves the group. */
@@ -54,15 +32,10 @@ async function catchUp(kafka, end) {
 
 /** Opens each page, and stays on that of the group. Fails at an error, and at a request to another host. */
 async function openConsole(path) {
-  const { chromium } = require('playwright-core')
-  const browser = await chromium.launch({ executablePath: path, timeout: WAIT_MS })
-  const page = await browser.newPage()
-  page.setDefaultTimeout(WAIT_MS)
+  const browser = await launch(path)
   const faults = []
-  page.on('pageerror', error => faults.push(error.message))
-  page.on('console', message => message.type() === 'error' && faults.push(message.text()))
-  page.on('dialog', dialog => faults.push(`the console ran a script of a record: ${dialog.message()}`))
-  page.on('request', request => request.url().startsWith(http) || faults.push(`asked ${request.url()}`))
+  const page = await openPage(browser, http, faults)
+  page.on('response', response => response.ok() || faults.push(`${response.url()}: ${response.status()}`))
   const open = (...names) => names.reduce(
     (before, name) => before.then(() => page.getByRole('link', { name, exact: true }).first().click()), Promise.resolve())
   const shows = text => page.getByText(text, { exact: true }).first().waitFor()
@@ -78,9 +51,8 @@ async function openConsole(path) {
   await open('Messages')
   await shows(SCRIPT)
   await open('Groups', GROUP)
-  const tile = page.locator('dl.tiles div', { has: page.getByText('Lag', { exact: true }) }).locator('dd')
   return {
-    lag: async () => Number.parseInt((await tile.innerText()).replaceAll(',', ''), 10),
+    lag: () => tile(page, 'Lag'),
     close: async () => {
       await browser.close()
       if (faults.length) throw new Error(faults.join('\n'))

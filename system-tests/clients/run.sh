@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a session of every non-Java client against a broker: each client creates topics, produces 20,000 records per codec
 # and consumes them, and the checksums must be equal. Then each client reads in groups; the brokers of the last group are
-# killed and stopped one by one. A browser follows a group in the web console, if there is a Chromium.
+# killed and stopped one by one. A browser uses the web console, also with a login, if there is a Chromium.
 #   run.sh                starts a Moldau broker with bin/moldau, three more, and a secured one, all on free ports
 #   run.sh HOST:PORT      uses a running broker (for example Apache Kafka, to check the sessions) and kills none
 set -uo pipefail
@@ -55,7 +55,7 @@ if [ -n "$broker" ]; then # Kafka has no HTTP port; the last two sessions start 
   run console_session.js "$bootstrap" "http://localhost:$http"
   run failover_session.py "$((port + 1))"
   run secure_dev_session.sh "$((port + 5))" "$work/secure"
-  expected=23
+  expected=24
 fi
 [ "$status" -eq 0 ] || [ ! -f "$work/broker.out" ] || tail -40 "$work/broker.out"
 passed=$(grep -c '^ok ' "$work/results")

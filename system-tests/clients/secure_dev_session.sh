@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # kcat produces to "moldau dev --secure", and consumes in a group, with the client file that the command writes. With
-# another password the broker refuses it. Arguments: the first of two free ports, and a new directory.
+# another password the broker refuses it. Then two users work in its console.
+# Arguments: the first of two free ports, and a new directory.
 set -euo pipefail
 port=$1 data=$2
 mkdir "$data"
@@ -24,3 +25,5 @@ sed 's/^sasl.password=.*/sasl.password=guess/' "$data/security/client.properties
 refusal=$(echo hello | kcat -F "$data/guess.properties" -P -t greetings 2>&1 || true)
 [[ $refusal = *"SASL authentication error"* ]] || { echo "with a wrong password: $refusal"; exit 1; }
 echo "ok   kcat on moldau dev --secure"
+
+"$(dirname "$0")/console_login_session.js" "localhost:$port" "https://localhost:$((port + 1))" "$data"
