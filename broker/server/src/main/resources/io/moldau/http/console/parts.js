@@ -11,7 +11,7 @@ const REFUSED_MS = 60000
 
 /**
  * Loads data again and again while it is seen, and at once after an action: props load, view, every (ms), and perhaps
- * refused, which takes the place of the broker's refusal.
+ * refused, which takes the place of the broker's refusal, and first, a quicker load that is shown until load has its data.
  */
 export class Live extends Component {
   refresh = () => this.tick()
@@ -19,6 +19,8 @@ export class Live extends Component {
   componentDidMount() {
     events.addEventListener('changed', this.refresh)
     document.addEventListener('visibilitychange', this.refresh)
+    // Its failure is that of load as well, and is shown as that.
+    this.props.first?.().then(data => this.setState(state => (state.data || state.error ? null : { data })), () => {})
     this.tick()
   }
 

@@ -20,6 +20,9 @@ async function load() {
   return { rows: topics.map(row => ({ ...byTopic.get(row.topic), ...row })), missing: topics.missing }
 }
 
+/** The sizes and settings of thousands of topics take seconds; their names do not. */
+const first = async () => ({ rows: await read('/topics?internal=true'), missing: [] })
+
 const deletes = row => row.cleanup_policy?.includes('delete')
 
 const retention = row => [row.retention_ms >= 0 && millis(row.retention_ms), row.retention_bytes >= 0 && bytes(row.retention_bytes)]
@@ -64,7 +67,7 @@ class List extends Component {
 
 export const Topics = () => [
   h(Heading, { title: 'Topics' }, h(ActionButton, { action: createTopic(), primary: true })),
-  h(Live, { load, view: topics => h(List, topics), every: 5000 })
+  h(Live, { first, load, view: topics => h(List, topics), every: 5000 })
 ]
 
 async function loadPartitions(name) {
