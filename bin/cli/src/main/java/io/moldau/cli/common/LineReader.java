@@ -20,9 +20,6 @@ public final class LineReader {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final byte[] MARK = TextFile.MARK.getBytes(UTF_8);
 
-    /** Two characters of UTF-16, the least that shows this encoding. */
-    private static final int START_BYTES = 4;
-
     private final InputStream in;
     private final int maxBytes;
     private final boolean raw;
@@ -75,12 +72,30 @@ public final class LineReader {
         return number;
     }
 
-    /** Waits for no byte behind a line end, as a person may be typing. */
+    /** Judges by a whole line. In eight-bit text it waits for no byte behind a line end, as a person may be typing. */
     private void findEncoding() throws IOException {
-        while (!hasEnded && limit < START_BYTES && new String(buffer, 0, limit, UTF_8).indexOf('\n') < 0) {
+        int end = 0;
+        while (arrives(end) && buffer[end] != '\n') {
+            end++;
+        }
+        boolean hasLineEnd = end < limit;
+        Charset order = TextFile.utf16(buffer, limit);
+        if (order != null && hasLineEnd) {
+            // Fields that NUL separates look like UTF-16 too, but for their line end.
+            int length = arrives(end | 1) ? limit & ~1 : end;
+            String start = new String(buffer, 0, length, order);
+            utf16 = start.startsWith(TextFile.MARK) || start.indexOf('\n') >= 0 ? order : null;
+        } else {
+            utf16 = order;
+        }
+    }
+
+    /** Waits for a byte of the first buffer; false if the input or the buffer ends before it. */
+    private boolean arrives(int index) throws IOException {
+        while (index >= limit && index < buffer.length && !hasEnded) {
             fill();
         }
-        utf16 = TextFile.utf16(buffer, limit);
+        return index < limit;
     }
 
     private byte[] eightBitLine() throws IOException {

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LineReaderTest {
 
@@ -45,15 +46,9 @@ class LineReaderTest {
     void eachEncodingGivesTheSameLinesHoweverItArrives(String saved, boolean hasMark) throws IOException {
         // In UTF-16, U+010A has the byte of a line end.
         byte[] bytes = ((hasMark ? "\uFEFF" : "") + "alice:1\r\n\r\n\u010a\ud83d\ude00\r\n").getBytes(saved);
-        InputStream byteByByte = new ByteArrayInputStream(bytes) {
-            @Override
-            public synchronized int read(byte[] into, int from, int count) {
-                return super.read(into, from, 1);
-            }
-        };
 
         assertThat(lines(new ByteArrayInputStream(bytes))).containsExactly("alice:1", "", "\u010a\ud83d\ude00");
-        assertThat(lines(byteByByte)).containsExactly("alice:1", "", "\u010a\ud83d\ude00");
+        assertThat(lines(byteByByte(bytes))).containsExactly("alice:1", "", "\u010a\ud83d\ude00");
     }
 
     @Test
@@ -84,12 +79,30 @@ class LineReaderTest {
                 .isEqualTo(likeText);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1\0a\0\n2\0b\0\n", "a\0b\0c\nd\0e\0f\n", "\0A\0B\0\0\0\1\n", "\0A\0B\0C\0D\n\0E\n"})
+    void zeroBytesBetweenLettersAreNotUtf16WithoutItsLineEnd(String text) throws IOException {
+        byte[] bytes = text.getBytes(UTF_8);
+
+        assertThat(lines(text)).isEqualTo(text.lines().toList());
+        assertThat(lines(byteByByte(bytes))).isEqualTo(text.lines().toList());
+    }
+
     @Test
     void eightBitsBehindUtf16AreRefused() {
         InputStream joined = new SequenceInputStream(
                 new ByteArrayInputStream("a\n".getBytes(UTF_16)), new ByteArrayInputStream("bob:2\n".getBytes(UTF_8)));
 
         assertThatThrownBy(() -> lines(joined)).hasMessageStartingWith("line 2 is not in UTF-16");
+    }
+
+    private static InputStream byteByByte(byte[] bytes) {
+        return new ByteArrayInputStream(bytes) {
+            @Override
+            public synchronized int read(byte[] into, int from, int count) {
+                return super.read(into, from, 1);
+            }
+        };
     }
 
     private static List<String> lines(String text) throws IOException {
