@@ -14,6 +14,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.wire.Uuid;
+import io.moldau.report.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -252,6 +253,20 @@ class PlacementCommandsTest {
                 .satisfies(t -> assertThat(t.partitions())
                         .allSatisfy(p -> assertThat(p.replicas()).containsExactlyInAnyOrder(2, 3)));
         assertThat(console.err()).endsWith("Broker 1 has no replicas and may be removed.\n");
+    }
+
+    @Test
+    void aBrokerIsNotCalledEmptyAfterACancelledMove() {
+        admin.partitions.asksPerMove = 3;
+        Pause cancelling = duration ->
+                admin.partitions.cancel(List.of(new TopicPartition("t", 1))).join();
+
+        assertThat(run((c, a) -> new BrokerDrain(c, a, () -> now, cancelling), "1", "--execute"))
+                .isEqualTo(1);
+
+        assertThat(console.err())
+                .contains("broker 1 still has replicas of 1 partition (t-1)")
+                .doesNotContain("may be removed");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.PartitionAdmin.Reassignment;
+import io.moldau.report.Pause;
 import java.util.List;
 
 /** Plans moves for one broker. */
@@ -31,6 +32,9 @@ public interface BrokerPlanner {
 
     /** The message for empty work. */
     String nothingToDo();
+
+    /** Throws a {@link io.moldau.report.RefusalException} if {@link #done} is not true although the moves have ended. */
+    default void requireDone(Admin admin, Pause pause) {}
 
     /** The message at the end. */
     String done();

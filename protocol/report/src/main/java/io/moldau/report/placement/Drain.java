@@ -6,7 +6,9 @@ import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.Pause;
 import io.moldau.report.RefusalException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -18,6 +20,8 @@ import java.util.stream.Collectors;
 public record Drain(int broker, boolean leadersOnly) implements BrokerPlanner {
 
     private static final int MAX_NAMED = 5;
+    private static final int MAX_ASKS = 10;
+    private static final Duration POLL = Duration.ofMillis(500);
 
     @Override
     public boolean isAffected(Reassignment moving) {
@@ -44,20 +48,48 @@ public record Drain(int broker, boolean leadersOnly) implements BrokerPlanner {
         List<TopicPartition> stuck =
                 leadersOnly ? BrokerMoves.takeLeadership(layout, broker) : BrokerMoves.takeReplicas(layout, broker);
         if (!stuck.isEmpty()) {
-            String named = stuck.stream()
-                    .sorted()
-                    .limit(MAX_NAMED)
-                    .map(TopicPartition::toString)
-                    .collect(Collectors.joining(", ", "", stuck.size() > MAX_NAMED ? ", ..." : ""));
-            String count = stuck.size() == 1 ? "1 partition" : stuck.size() + " partitions";
             throw new RefusalException(
                     leadersOnly
-                            ? count + " (" + named + ") have no other replica in sync; wait until moldau cluster status"
+                            ? named(stuck) + " have no other replica in sync; wait until moldau cluster status"
                                     + " shows none under-replicated"
-                            : count + " (" + named
-                                    + ") have a replica on every other live broker already; add a broker,"
+                            : named(stuck) + " have a replica on every other live broker already; add a broker,"
                                     + " or use --leaders-only if it is only to restart");
         }
+    }
+
+    private static String named(List<TopicPartition> partitions) {
+        return (partitions.size() == 1 ? "1 partition" : partitions.size() + " partitions")
+                + partitions.stream()
+                        .sorted()
+                        .limit(MAX_NAMED)
+                        .map(TopicPartition::toString)
+                        .collect(Collectors.joining(", ", " (", partitions.size() > MAX_NAMED ? ", ...)" : ")"));
+    }
+
+    /** A move also ends when somebody cancels it, and a new topic may have got replicas on the broker. */
+    @Override
+    public void requireDone(Admin admin, Pause pause) {
+        if (leadersOnly) {
+            return;
+        }
+        List<TopicPartition> left = replicas(admin);
+        // The broker that answers may not have heard of the last move yet.
+        for (int asked = 1; asked < MAX_ASKS && !left.isEmpty(); asked++) {
+            pause.sleep(POLL);
+            left = replicas(admin);
+        }
+        if (!left.isEmpty()) {
+            throw new RefusalException("broker " + broker + " still has replicas of " + named(left)
+                    + ": a move was cancelled, or a partition is new; run this again before you remove it");
+        }
+    }
+
+    private List<TopicPartition> replicas(Admin admin) {
+        return Futures.await(admin.topics()).stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(each -> each.replicas().contains(broker))
+                        .map(each -> new TopicPartition(topic.name(), each.partition())))
+                .toList();
     }
 
     @Override
