@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.moldau.config.SslConfig.Store;
 import io.moldau.config.file.TextFile;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -43,7 +44,7 @@ final class KeyStores {
     static KeyStore keys(Store store, byte[] file) throws GeneralSecurityException, IOException {
         if (!isPem(store)) {
             if (store.password() == null) {
-                throw new KeyStoreException("ssl.keystore.password is not set");
+                throw new KeyStoreException(store.prefix() + ".password is not set");
             }
             return binary(store, file);
         }
@@ -87,9 +88,13 @@ final class KeyStores {
             throw new KeyStoreException("this is a PEM file: set " + store.prefix() + ".type=PEM");
         }
         KeyStore decoded = KeyStore.getInstance(store.type());
-        decoded.load(
-                new ByteArrayInputStream(file),
-                store.password() == null ? null : store.password().toCharArray());
+        try {
+            decoded.load(
+                    new ByteArrayInputStream(file),
+                    store.password() == null ? null : store.password().toCharArray());
+        } catch (EOFException e) {
+            throw new KeyStoreException("this is no " + store.type() + " store, or it is cut short", e);
+        }
         return decoded;
     }
 

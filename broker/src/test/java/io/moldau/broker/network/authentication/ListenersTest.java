@@ -243,6 +243,32 @@ class ListenersTest {
     }
 
     @Test
+    void aDirectoryIsNotCalledMissing(@TempDir Path directory) throws IOException {
+        properties.putAll(write(FIRST, "JKS"));
+
+        assertThatThrownBy(() -> start(Map.of("ssl.keystore.location", directory.toString())))
+                .hasMessageEndingWith("this is a directory, not a file");
+    }
+
+    @Test
+    void aFileThatIsNoKeyStoreIsCalledSo() throws IOException {
+        properties.putAll(write(FIRST, "JKS"));
+        Files.writeString(file, "hello\n");
+
+        assertThatThrownBy(() -> start(Map.of())).hasMessageEndingWith("this is no JKS store, or it is cut short");
+    }
+
+    @Test
+    void theHttpPortNamesItsOwnKeyForAMissingPassword() throws IOException {
+        properties.putAll(write(FIRST, "JKS"));
+        properties.put("moldau.http.ssl.keystore.location", file.toString());
+
+        assertThatThrownBy(() -> ListenerCertificates.ofHttpPort(
+                        under(stored).settings(), SystemSecurity.INSTANCE, SystemClock.INSTANCE))
+                .hasMessageEndingWith(": moldau.http.ssl.keystore.password is not set");
+    }
+
+    @Test
     void aPemKeyMayBeEncrypted() throws Exception {
         String algorithm = "PBEWithHmacSHA256AndAES_256";
         Cipher cipher = Cipher.getInstance(algorithm);

@@ -59,6 +59,9 @@ public enum SystemSecurity implements SecurityPort {
     @Override
     public byte[] read(String location) throws IOException {
         Path file = Path.of(location);
+        if (Files.isDirectory(file)) {
+            throw new IOException("this is a directory, not a file");
+        }
         if (!Files.isRegularFile(file)) {
             throw new IOException("there is no such file");
         }
