@@ -130,6 +130,7 @@ public final class HttpPort implements AutoCloseable {
                         .setMaxInitialLineLength(MAX_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)))
                 .addLast(bodies)
+                .addLast(new LargeBodyReply(MAX_BODY_BYTES))
                 .addLast(new HttpObjectAggregator(MAX_BODY_BYTES, true))
                 .addLast(new HttpConnection(dispatcher, limits, bodies));
     }

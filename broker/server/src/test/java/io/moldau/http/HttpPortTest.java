@@ -195,7 +195,16 @@ class HttpPortTest {
     void aLargeBodyIsRefusedUnread() {
         assertThat(wire.send("POST /echo HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
                         + "Content-Length: 1000000000\r\n\r\nx"))
-                .startsWith("HTTP/1.1 413 ");
+                .startsWith("HTTP/1.1 413 ")
+                .contains("{\"error\":\"the body has more than 1048576 bytes\"}");
+    }
+
+    @Test
+    void aLargeBodyThatIsOnlyAnnouncedIsRefusedWithTheLimit() {
+        assertThat(wire.send("POST /echo HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n"
+                        + "Content-Length: 1000000000\r\n\r\n"))
+                .startsWith("HTTP/1.1 413 ")
+                .contains("more than 1048576 bytes");
     }
 
     /** Such a page could not read the answer, but make the broker work for it. */
