@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.PartialResult;
 import io.moldau.admin.QueryAdmin;
+import io.moldau.admin.TopicDescription;
 import io.moldau.broker.relations.Row;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +95,24 @@ class ApiTest {
                 .contains("\"bytes\":2048,\"disk_bytes\":3072,\"cleanup_policy\":\"delete\",\"retention_ms\":7200000,"
                         + "\"retention_bytes\":-1,\"groups\":[\"billing\"]");
         assertThat(text.out()).containsPattern("orders +2 +1 +2 KiB +3 KiB +delete +2 h +unlimited +billing");
+    }
+
+    @Test
+    void theSizeOfATopicIsUnknownWhileNoBrokerReportsAnOfflinePartition() {
+        TopicDescription orders = Objects.requireNonNull(admin.topics.get("orders"));
+        var offline = new TopicDescription.PartitionDescription(1, -1, 0, List.of(2), List.of(2));
+        admin.topics.put(
+                "orders",
+                new TopicDescription(
+                        "orders",
+                        orders.id(),
+                        false,
+                        List.of(orders.partitions().get(0), offline)));
+        var log = new LogDirDescription.ReplicaLog(1024, 0, false);
+        admin.logs.directories.add(
+                new LogDirDescription(1, "/d", true, -1, -1, Map.of(new TopicPartition("orders", 0), log)));
+
+        assertThat(get("/topics?details=true")).contains("\"bytes\":null,\"disk_bytes\":null");
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Topics with their size, their retention and the groups that read them. What ACLs hide is null. */
+/** Topics with their size, their retention and the groups that read them. What is hidden or unknown is null. */
 public final class TopicDetails {
 
     private static final String POLICY = "cleanup.policy";
@@ -32,6 +32,7 @@ public final class TopicDetails {
 
     private final Map<ConfigResource, List<ConfigValue>> settings;
     private final Format format;
+    private final Map<TopicPartition, Long> largest = new HashMap<>();
     private final Map<String, Size> sizes = new HashMap<>();
     private final Map<String, Set<String>> readers = new HashMap<>();
 
@@ -76,7 +77,6 @@ public final class TopicDetails {
     }
 
     private void addSizes(List<LogDirDescription> directories) {
-        Map<TopicPartition, Long> largest = new HashMap<>();
         directories.forEach(directory -> directory.replicas().forEach((partition, log) -> {
             largest.merge(partition, log.bytes(), Math::max);
             sizes.merge(partition.topic(), new Size(0, log.bytes()), Size::plus);
@@ -99,7 +99,10 @@ public final class TopicDetails {
 
     private @Nullable Object size(TopicDescription topic, Function<Size, Long> part) {
         Size size = sizes.get(topic.name());
-        return size == null ? null : shown(part.apply(size), Quantity::bytes);
+        boolean lacksPartition = topic.partitions().stream()
+                .anyMatch(each ->
+                        each.isOffline() && !largest.containsKey(new TopicPartition(topic.name(), each.partition())));
+        return size == null || lacksPartition ? null : shown(part.apply(size), Quantity::bytes);
     }
 
     private @Nullable Object limit(TopicDescription topic, String key, Function<Long, String> withUnit) {
