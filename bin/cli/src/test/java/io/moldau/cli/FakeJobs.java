@@ -3,6 +3,8 @@ package io.moldau.cli;
 import io.moldau.admin.JobAdmin;
 import io.moldau.admin.PartialResult;
 import io.moldau.broker.maintenance.scan.Scans;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ScanRequest;
 import io.moldau.protocol.message.ScanResponse;
 import java.util.ArrayDeque;
@@ -20,6 +22,7 @@ public final class FakeJobs implements JobAdmin {
     public final List<String> cancelled = new ArrayList<>();
     public final Queue<ScanResponse> responses = new ArrayDeque<>();
     public final List<ScanRequest> requests = new ArrayList<>();
+    public final List<Integer> down = new ArrayList<>();
 
     @Override
     public CompletableFuture<PartialResult<List<Map<String, @Nullable Object>>>> list() {
@@ -38,6 +41,9 @@ public final class FakeJobs implements JobAdmin {
 
     @Override
     public CompletableFuture<ScanResponse> scan(int broker, ScanRequest request) {
+        if (down.contains(broker)) {
+            return CompletableFuture.failedFuture(new ApiException(ErrorCode.NETWORK_EXCEPTION));
+        }
         requests.add(request);
         boolean isPoll = request.scanId() != Scans.NEW_SCAN && !request.stop();
         return CompletableFuture.completedFuture(

@@ -3,6 +3,7 @@ package io.moldau.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.broker.maintenance.scan.Scans;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.protocol.api.ApiException;
@@ -77,6 +78,19 @@ class SearchesTest {
     }
 
     @Test
+    void whatASearchHasFoundOutlivesTheBrokerThatRanIt() throws IOException {
+        admin.brokers.add(new BrokerDescription(2, "there", 9092, null));
+        String search = start(10);
+
+        admin.jobs.down.add(admin.brokers.get(0).id());
+        assertThat(get(search)).contains("\"state\":\"done\"");
+
+        // Without a broker nobody checks the ACLs.
+        admin.brokers.forEach(broker -> admin.jobs.down.add(broker.id()));
+        assertThatThrownBy(() -> get(search)).isInstanceOf(ApiException.class);
+    }
+
+    @Test
     void theArgumentsReachTheBroker() throws IOException {
         reach(10);
         start("{'pattern': 'a.b', 'fixed': true, 'invert': false, 'in': ['key'], 'since': '1h', 'until': null}");
@@ -90,6 +104,8 @@ class SearchesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {                                              | not JSON
+            {'pattern': 'x', 'pattern': 'y'}               | not JSON
+            {'pattern': 'x'} {'limit': 1}                  | not JSON
             []                                             | a JSON object
             {}                                             | pattern must be
             {'pattern': 7}                                 | pattern must be text
@@ -104,6 +120,12 @@ class SearchesTest {
             """)
     void aWrongArgumentIsNamed(String arguments, String message) {
         assertThatThrownBy(() -> start(arguments)).hasMessageContaining(message);
+    }
+
+    @Test
+    void aPatternThatNoRequestCanHoldIsRefusedWithItsLimit() {
+        assertThatThrownBy(() -> start("{'pattern': '" + "x".repeat(40_000) + "'}"))
+                .hasMessage("pattern must be at most 1000 characters long");
     }
 
     @Test

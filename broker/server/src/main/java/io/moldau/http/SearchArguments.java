@@ -19,6 +19,9 @@ final class SearchArguments {
     static final int MAX_RECORDS = 1_000;
     private static final int DEFAULT_RECORDS = 100;
 
+    /** As in the brokers, which a pattern that fits no request would not reach. */
+    private static final int MAX_PATTERN = 1_000;
+
     private static final List<String> NAMES =
             List.of("pattern", "fixed", "ignore_case", "invert", "in", "partitions", "since", "until", "limit");
     private static final Map<String, ScanOption> SWITCHES = Map.of(
@@ -30,7 +33,7 @@ final class SearchArguments {
 
     SearchArguments(String body) {
         try {
-            if (!(Json.read(body) instanceof Map<?, ?> object)) {
+            if (!(Json.readStrictly(body) instanceof Map<?, ?> object)) {
                 throw HttpException.badRequest("the body must be a JSON object, such as {\"pattern\": \"order-17\"}");
             }
             this.arguments = object;
@@ -52,9 +55,13 @@ final class SearchArguments {
         if (untilMs != ScanClient.UNLIMITED && sinceMs > untilMs) {
             throw HttpException.badRequest("since is later than until");
         }
+        String pattern =
+                get("pattern", String.class, "text").orElseThrow(() -> wrong("pattern", "the text to search for"));
+        if (pattern.length() > MAX_PATTERN) {
+            throw wrong("pattern", "at most " + MAX_PATTERN + " characters long");
+        }
         return ScanRequest.builder()
-                .pattern(get("pattern", String.class, "text")
-                        .orElseThrow(() -> wrong("pattern", "the text to search for")))
+                .pattern(pattern)
                 .options(ScanOption.encode(options()))
                 .sinceMs(sinceMs)
                 .untilMs(untilMs);

@@ -175,11 +175,22 @@ public final class ScanClient {
     /**
      * Ends a scan that has been polled. May be repeated.
      *
-     * @throws ApiException if this client may not read the topic, even if the scan has ended
+     * @throws ApiException if this client may not read the topic, even if the scan has ended, or if no broker answers
      */
     public void stop(Admin admin) {
         ended = true;
-        send(admin, next().stop(true).build());
+        // Any broker checks the ACLs, and a scan for which nobody asks ends by itself.
+        for (int left = brokers.size(); ; left--) {
+            try {
+                send(admin, next().stop(true).build());
+                return;
+            } catch (ApiException e) {
+                if (left <= 1 || !RESUMABLE.contains(e.error())) {
+                    throw e;
+                }
+                turn++;
+            }
+        }
     }
 
     private ScanRequest.Builder next() {
