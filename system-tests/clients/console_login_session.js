@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Two users with different ACLs in the web console of "moldau dev --secure", in a headless Chromium. Alice reads the orders
+// Two users with different ACLs in the web console of "moldau dev --login", in a headless Chromium. Alice reads the orders
 // in their group, and may describe the cluster; Bob may only look at that group. Arguments: bootstrap address, HTTPS address,
 // and the directory of the broker's data and log files.
 'use strict'

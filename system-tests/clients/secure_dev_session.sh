@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# kcat produces to "moldau dev --secure", and consumes in a group, with the client file that the command writes. With
+# kcat produces to "moldau dev --login", and consumes in a group, with the client file that the command writes. With
 # another password the broker refuses it. Then two users work in its console.
 # Arguments: the first of two free ports, and a new directory.
 set -euo pipefail
 port=$1 data=$2
 mkdir "$data"
 
-LOG_DIR=$data "$(dirname "$0")/../../bin/moldau" dev --secure --port "$port" --data "$data" \
+LOG_DIR=$data "$(dirname "$0")/../../bin/moldau" dev --login --port "$port" --data "$data" \
   --override moldau.authentication.timeout.ms=240000 --override "moldau.http.port=$((port + 1))" \
   --override group.initial.rebalance.delay.ms=0 --override offsets.topic.num.partitions=1 > "$data/out" 2>&1 &
 dev=$!
@@ -24,6 +24,6 @@ read=$("${client[@]}" -X auto.offset.reset=earliest -c 1 -G readers greetings)
 sed 's/^sasl.password=.*/sasl.password=guess/' "$data/security/client.properties" > "$data/guess.properties"
 refusal=$(echo hello | kcat -F "$data/guess.properties" -P -t greetings 2>&1 || true)
 [[ $refusal = *"SASL authentication error"* ]] || { echo "with a wrong password: $refusal"; exit 1; }
-echo "ok   kcat on moldau dev --secure"
+echo "ok   kcat on moldau dev --login"
 
 "$(dirname "$0")/console_login_session.js" "localhost:$port" "https://localhost:$((port + 1))" "$data"

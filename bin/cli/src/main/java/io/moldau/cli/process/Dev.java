@@ -72,6 +72,9 @@ public final class Dev implements Callable<Integer> {
     @Option(names = "--secure", description = "With TLS, SCRAM and ACLs; writes the properties that a client needs")
     private boolean secure;
 
+    @Option(names = "--login", description = "As --secure, and the console has TLS and a login")
+    private boolean login;
+
     @Option(
             names = "--quorum",
             description = "Without ZooKeeper: the first three brokers keep the metadata in a Raft log")
@@ -100,6 +103,7 @@ public final class Dev implements Callable<Integer> {
         if (brokers < 1 || brokers > MAX_BROKERS) {
             throw new Failure("--brokers " + brokers + ": from 1 to " + MAX_BROKERS + " fit into one process");
         }
+        secure |= login;
         Path securityFiles = Path.of(data, "security");
         if (!secure && Files.exists(securityFiles)) {
             throw new Failure("the data in " + data + " belongs to a secured cluster: add --secure, or delete "
@@ -190,7 +194,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("transaction.state.log.replication.factor", replicas);
         properties.setProperty("min.insync.replicas", brokers < REPLICAS ? "1" : "2");
         if (security != null) {
-            properties.putAll(security.brokerSettings());
+            properties.putAll(security.brokerSettings(login));
         }
         if (quorum) {
             properties.setProperty(
@@ -202,9 +206,10 @@ public final class Dev implements Callable<Integer> {
             properties.setProperty("zookeeper.connect", zooKeeper);
         }
         HttpConfig http = BrokerConfig.of(properties, overrides).http();
-        // An override may open the port to other machines, which must not be able to change the cluster unasked.
+        // Without a login, neither other machines nor the visitors of a secured cluster may change it unasked.
         properties.setProperty(
-                "moldau.http.actions.enable", Boolean.toString(http.protection().hasLogin() || !http.isExposed()));
+                "moldau.http.actions.enable",
+                Boolean.toString(http.protection().hasLogin() || !(secure || http.isExposed())));
         hasHttps = http.protection().hasTls();
         return BrokerConfig.of(properties, overrides);
     }
@@ -234,7 +239,7 @@ public final class Dev implements Callable<Integer> {
             out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
         }
         out.println((hasHttps ? "  https://" : "  http://") + running.get(0).http() + " shows the cluster in a browser"
-                + (security == null ? "" : "; " + security.login()));
+                + (login && security != null ? "; " + security.login() : ""));
         out.println("Ctrl-C stops it; its log files are in " + BrokerRun.logDirectory(console));
     }
 }

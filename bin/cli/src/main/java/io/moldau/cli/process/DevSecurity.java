@@ -90,8 +90,8 @@ final class DevSecurity {
         }
     }
 
-    /** The settings of a broker with one listener, SASL_SSL. Its console has TLS and a login. */
-    Map<String, String> brokerSettings() {
+    /** The settings of a broker with one listener, SASL_SSL. A console without a login shows no records. */
+    Map<String, String> brokerSettings(boolean hasLogin) {
         Map<String, String> settings = new HashMap<>();
         settings.put("ssl.truststore.type", "PEM");
         settings.put("ssl.truststore.location", certificate.toString());
@@ -105,8 +105,9 @@ final class DevSecurity {
         settings.put("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer");
         settings.put("super.users", Principal.user(USER).toString());
         settings.put("moldau.http.client.config", consoleFile().toString());
-        settings.put("moldau.http.ssl.enable", "true");
-        settings.put("moldau.http.login.enable", "true");
+        settings.put("moldau.http.ssl.enable", Boolean.toString(hasLogin));
+        settings.put("moldau.http.login.enable", Boolean.toString(hasLogin));
+        settings.put("moldau.http.messages.enable", Boolean.toString(hasLogin));
         return settings;
     }
 
@@ -131,7 +132,7 @@ final class DevSecurity {
         return directory.resolve("client.properties");
     }
 
-    /** The client properties with which /metrics reads the lag. They omit the address, which is not known before the start. */
+    /** The client properties of the HTTP port. They omit the address, which is not known before the start. */
     private Path consoleFile() {
         return directory.resolve("console.properties");
     }
