@@ -82,7 +82,7 @@ abstract class BrokerPlanCommand extends AdminCommand {
             PlanExecutor mover = new PlanExecutor(admin, console.err(), clock, pause);
             mover.removeLeftovers();
             if (options.run(mover, plan, moving, console.err())) {
-                planner.requireDone(admin, pause);
+                planner.requireDone(admin);
                 console.err().println(planner.done());
             }
         }

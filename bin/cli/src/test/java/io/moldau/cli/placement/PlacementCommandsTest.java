@@ -264,9 +264,20 @@ class PlacementCommandsTest {
         assertThat(run((c, a) -> new BrokerDrain(c, a, () -> now, cancelling), "1", "--execute"))
                 .isEqualTo(1);
 
-        assertThat(console.err())
-                .contains("broker 1 still has replicas of 1 partition (t-1)")
-                .doesNotContain("may be removed");
+        assertThat(console.err()).contains("1 partition (t-1) did not move").doesNotContain("may be removed", "Moved ");
+    }
+
+    @Test
+    void aBrokerIsNotCalledEmptyIfANewTopicIsOnIt() {
+        admin.partitions.asksPerMove = 3;
+        var partition = new TopicDescription.PartitionDescription(0, 1, 0, List.of(1), List.of(1));
+        Pause creating = duration ->
+                admin.topics.put("new", new TopicDescription("new", new Uuid(0, 9), false, List.of(partition)));
+
+        assertThat(run((c, a) -> new BrokerDrain(c, a, () -> now, creating), "1", "--execute"))
+                .isEqualTo(1);
+
+        assertThat(console.err()).contains("broker 1 still has replicas of 1 partition (new-0)");
     }
 
     @Test

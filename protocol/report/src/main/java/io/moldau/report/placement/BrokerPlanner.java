@@ -2,7 +2,6 @@ package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.PartitionAdmin.Reassignment;
-import io.moldau.report.Pause;
 import java.util.List;
 
 /** Plans moves for one broker. */
@@ -34,7 +33,7 @@ public interface BrokerPlanner {
     String nothingToDo();
 
     /** Throws a {@link io.moldau.report.RefusalException} if {@link #done} is not true although the moves have ended. */
-    default void requireDone(Admin admin, Pause pause) {}
+    default void requireDone(Admin admin) {}
 
     /** The message at the end. */
     String done();

@@ -6,11 +6,8 @@ import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
-import io.moldau.report.Pause;
 import io.moldau.report.RefusalException;
-import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Plans to empty a broker.
@@ -18,10 +15,6 @@ import java.util.stream.Collectors;
  * @param leadersOnly whether the broker keeps its replicas, and only ceases to lead
  */
 public record Drain(int broker, boolean leadersOnly) implements BrokerPlanner {
-
-    private static final int MAX_NAMED = 5;
-    private static final int MAX_ASKS = 10;
-    private static final Duration POLL = Duration.ofMillis(500);
 
     @Override
     public boolean isAffected(Reassignment moving) {
@@ -50,37 +43,23 @@ public record Drain(int broker, boolean leadersOnly) implements BrokerPlanner {
         if (!stuck.isEmpty()) {
             throw new RefusalException(
                     leadersOnly
-                            ? named(stuck) + " have no other replica in sync; wait until moldau cluster status"
+                            ? Plan.named(stuck) + " have no other replica in sync; wait until moldau cluster status"
                                     + " shows none under-replicated"
-                            : named(stuck) + " have a replica on every other live broker already; add a broker,"
+                            : Plan.named(stuck) + " have a replica on every other live broker already; add a broker,"
                                     + " or use --leaders-only if it is only to restart");
         }
     }
 
-    private static String named(List<TopicPartition> partitions) {
-        return (partitions.size() == 1 ? "1 partition" : partitions.size() + " partitions")
-                + partitions.stream()
-                        .sorted()
-                        .limit(MAX_NAMED)
-                        .map(TopicPartition::toString)
-                        .collect(Collectors.joining(", ", " (", partitions.size() > MAX_NAMED ? ", ...)" : ")"));
-    }
-
-    /** A move also ends when somebody cancels it, and a new topic may have got replicas on the broker. */
+    /** A new topic may have got replicas on the broker. */
     @Override
-    public void requireDone(Admin admin, Pause pause) {
+    public void requireDone(Admin admin) {
         if (leadersOnly) {
             return;
         }
         List<TopicPartition> left = replicas(admin);
-        // The broker that answers may not have heard of the last move yet.
-        for (int asked = 1; asked < MAX_ASKS && !left.isEmpty(); asked++) {
-            pause.sleep(POLL);
-            left = replicas(admin);
-        }
         if (!left.isEmpty()) {
-            throw new RefusalException("broker " + broker + " still has replicas of " + named(left)
-                    + ": a move was cancelled, or a partition is new; run this again before you remove it");
+            throw new RefusalException("broker " + broker + " still has replicas of " + Plan.named(left)
+                    + ": they are new; run this again before you remove it");
         }
     }
 

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The target replicas of some partitions.
@@ -16,6 +17,8 @@ import java.util.Map;
  * @param moves by partition
  */
 public record Plan(List<Move> moves) {
+
+    private static final int MAX_NAMED = 5;
 
     /**
      * One partition's change.
@@ -40,6 +43,16 @@ public record Plan(List<Move> moves) {
         long bytes() {
             return size * adding().size();
         }
+    }
+
+    /** Counts partitions, and names the first of them. */
+    static String named(List<TopicPartition> partitions) {
+        return (partitions.size() == 1 ? "1 partition" : partitions.size() + " partitions")
+                + partitions.stream()
+                        .sorted()
+                        .limit(MAX_NAMED)
+                        .map(TopicPartition::toString)
+                        .collect(Collectors.joining(", ", " (", partitions.size() > MAX_NAMED ? ", ...)" : ")"));
     }
 
     /** Whether nothing changes. */

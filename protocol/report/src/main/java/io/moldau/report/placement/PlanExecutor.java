@@ -2,6 +2,8 @@ package io.moldau.report.placement;
 
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
+import io.moldau.admin.TopicDescription;
+import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.UnreachableException;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlanExecutor {
 
     private static final Duration POLL = Duration.ofMillis(500);
+    private static final int MAX_ASKS = 10;
     private static final long REPORT_MS = 5000;
 
     /** Each failure may take as long as a request's timeout. */
@@ -121,11 +124,18 @@ public final class PlanExecutor {
     /**
      * Waits until the replicas are copied, lets the preferred leaders take over, and removes the throttle.
      *
-     * @throws RefusalException if the controller has refused a partition, or a preferred leader does not take over,
-     *     after the others have moved
+     * @throws RefusalException if the controller has refused a partition, a move is cancelled, or a preferred leader
+     *     does not take over, after the others have moved
      */
     public void finish(Begun begun) {
-        await(begun.moves());
+        long startMs = clock.millis();
+        await(begun.moves(), startMs);
+        List<TopicPartition> stayed = stayed(begun.moves());
+        int moved = begun.moves().size() - stayed.size();
+        if (stayed.isEmpty() && moved > 0) {
+            err.println("Moved " + (moved == 1 ? "1 partition" : moved + " partitions") + " in "
+                    + Quantity.duration(clock.millis() - startMs) + ".");
+        }
         int notElected;
         try {
             notElected = elect(begun.moves());
@@ -134,6 +144,10 @@ public final class PlanExecutor {
         }
         throttle.removeLeftovers();
         begun.requireAccepted();
+        if (!stayed.isEmpty()) {
+            throw new RefusalException(
+                    Plan.named(stayed) + " did not move: another command has cancelled or replaced the move");
+        }
         if (notElected > 0) {
             throw new RefusalException(
                     (notElected == 1 ? "1 partition keeps its leader" : notElected + " partitions keep their leader")
@@ -147,10 +161,9 @@ public final class PlanExecutor {
                 + (begun.isThrottled() ? ", and removes the throttle at the end." + throttle.leftoverWarning() : ".");
     }
 
-    private void await(List<Move> moves) {
+    private void await(List<Move> moves, long startMs) {
         Map<TopicPartition, List<Integer>> adding = new HashMap<>();
         moves.forEach(move -> adding.put(move.partition(), move.adding()));
-        long startMs = clock.millis();
         long reportMs = startMs;
         CopyProgress progress = new CopyProgress(adding, startMs);
         for (int left = countLeft(adding.keySet()); left > 0; left = countLeft(adding.keySet())) {
@@ -162,9 +175,27 @@ public final class PlanExecutor {
             }
             pause.sleep(POLL);
         }
-        if (!adding.isEmpty()) {
-            err.println("Moved " + (adding.size() == 1 ? "1 partition" : adding.size() + " partitions") + " in "
-                    + Quantity.duration(clock.millis() - startMs) + ".");
+    }
+
+    /** The partitions that are not on their targets. The broker that answers may hear of the last move a moment late. */
+    private List<TopicPartition> stayed(List<Move> moves) {
+        Map<TopicPartition, Set<Integer>> targets = new HashMap<>();
+        moves.forEach(move -> targets.put(move.partition(), Set.copyOf(move.to())));
+        for (int asked = 1; ; asked++) {
+            List<TopicPartition> stayed = new ArrayList<>();
+            for (TopicDescription topic : Futures.await(admin.topics())) {
+                for (PartitionDescription each : topic.partitions()) {
+                    TopicPartition partition = new TopicPartition(topic.name(), each.partition());
+                    Set<Integer> target = targets.get(partition);
+                    if (target != null && !target.equals(Set.copyOf(each.replicas()))) {
+                        stayed.add(partition);
+                    }
+                }
+            }
+            if (stayed.isEmpty() || asked == MAX_ASKS) {
+                return stayed;
+            }
+            pause.sleep(POLL);
         }
     }
 
