@@ -1,5 +1,6 @@
 package io.moldau.embedded;
 
+import java.nio.file.NoSuchFileException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,8 +36,8 @@ class EmbeddedClusterIT {
         for (Path open : Files.isDirectory(descriptors) ? list(descriptors) : List.<Path>of()) {
             try {
                 assertThat(Files.readSymbolicLink(open).toString()).doesNotContainPattern("/moldau-\\d+/");
-            } catch (IOException closedMeanwhile) {
-                assertThat(open).doesNotExist();
+            } catch (NoSuchFileException closedMeanwhile) {
+                // Another thread may have opened a file under this number since.
             }
         }
     }
