@@ -25,6 +25,7 @@
     <module>consumer-client</module>
     <module>protocol/admin</module>
     <module>protocol/report</module>
+    <module>broker/plugins</module>
     <module>broker/server</module>
     <module>bin/cli</module>
     <module>broker/embedded</module>
@@ -144,6 +145,7 @@
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId><version>${project.version}</version></dependency>

@@ -13,6 +13,8 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
+    <!-- On no class path: a broker with plug-ins loads it from lib/plugins. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>
@@ -59,6 +61,15 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>plug-ins</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeArtifactIds>moldau-plugins,kafka-clients</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib/plugins</outputDirectory>
             </configuration>
           </execution>
         </executions>

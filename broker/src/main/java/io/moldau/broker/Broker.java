@@ -233,8 +233,11 @@ public final class Broker {
     private CompletableFuture<List<Endpoint>> listen() {
         return StartupSteps.ifPresent(
                         quorum, graph -> graph.releasePort(context.configs().broker()))
-                .thenCompose(free -> StartupSteps.inBackground(
-                        ports.background(), ports.controllerLoop(), () -> listeners.open(server)));
+                .thenCompose(free -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
+                    List<Endpoint> bound = listeners.open(server);
+                    ports.plugins().start(advertised());
+                    return bound;
+                }));
     }
 
     /** @param lostWrites whether the replicas here may lack records that other brokers assume they have */

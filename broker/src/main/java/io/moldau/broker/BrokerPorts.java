@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.protocol.runtime.Alarms;
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param holds tokens for what only one live process can have, such as the lock of a log directory; a registration
  *     with one of them is that of a dead process
  * @param alarms of this broker; its caller may raise some as well
+ * @param plugins which the broker configures and starts
  */
 public record BrokerPorts(
         Clock clock,
@@ -70,7 +72,8 @@ public record BrokerPorts(
         Consumer<String> exit,
         LogLevels logLevels,
         List<String> holds,
-        Alarms alarms) {
+        Alarms alarms,
+        Plugins plugins) {
 
     /** The store that the broker uses, once {@link Startup} has chosen it. */
     MetadataStore store() {
@@ -103,6 +106,7 @@ public record BrokerPorts(
                 exit,
                 logLevels,
                 holds,
-                alarms);
+                alarms,
+                plugins);
     }
 }

@@ -157,6 +157,7 @@ final class Startup {
                 .thenCompose(file -> Configs.of(brokerId, file, stored, ports.store())
                         .followNamed(membership)
                         .reencodePasswords(brokerId, ports))
+                .thenCompose(configs -> configurePlugins(brokerId, clusterId, configs))
                 .thenCompose(configs -> SecurityGraph.open(configs, ports, membership)
                         .thenCompose(security -> {
                             BrokerContext context = BrokerContext.of(
@@ -172,6 +173,13 @@ final class Startup {
                                 return broker;
                             });
                         }));
+    }
+
+    private CompletableFuture<Configs> configurePlugins(int brokerId, String clusterId, Configs configs) {
+        return StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
+            ports.plugins().configure(brokerId, clusterId, configs.broker().get());
+            return configs;
+        });
     }
 
     private CompletableFuture<Integer> brokerId(BrokerIdentity identity) {

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
@@ -291,7 +292,7 @@ public final class SimNode {
                 reason -> exit(started, reason),
                 NO_LOGGERS,
                 List.of(bootId),
-                new Alarms());
+                new Alarms(), Plugins.NONE);
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

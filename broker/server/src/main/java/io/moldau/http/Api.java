@@ -168,7 +168,11 @@ final class Api implements Resource {
         add("POST", "actions/{action}", ELSEWHERE, "Changes the cluster; the body is an object of arguments");
         add("POST", "actions/{action}/preview", ELSEWHERE, "What the action would change, and its command");
         add("GET", "schema", Api::schema, "The relations that queries read");
-        add("GET", "query", ELSEWHERE, "The answer to the SQL query in ?sql=; &format=csv for spreadsheets, csv-raw for programs");
+        add(
+                "GET",
+                "query",
+                ELSEWHERE,
+                "The answer to the SQL query in ?sql=; &format=csv for spreadsheets, csv-raw for programs");
     }
 
     private void add(String methods, String path, Resource resource, String content) {

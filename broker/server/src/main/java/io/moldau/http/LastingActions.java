@@ -103,7 +103,8 @@ final class LastingActions implements AutoCloseable {
     }
 
     private static void warn(Action action, @Nullable String reason) {
-        LOG.warn("nobody waits for the end of an action any more: {}; to complete it, run {}", reason, action.command());
+        LOG.warn(
+                "nobody waits for the end of an action any more: {}; to complete it, run {}", reason, action.command());
     }
 
     private void release(@Nullable Admin admin) {

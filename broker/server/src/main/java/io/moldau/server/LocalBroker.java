@@ -9,6 +9,7 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.file.BootId;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
@@ -196,7 +197,8 @@ final class LocalBroker implements RunningBroker {
                 LocalBroker::exit,
                 new LogbackLevels(),
                 Holds.of(config, bootId),
-                alarms);
+                alarms,
+                Plugins.NONE);
     }
 
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {

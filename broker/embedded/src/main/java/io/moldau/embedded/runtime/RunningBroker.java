@@ -5,6 +5,7 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.SharedTree;
@@ -82,7 +83,8 @@ final class RunningBroker {
                 reason -> fail(new IllegalStateException(reason)),
                 new NoLevels(),
                 List.of("broker " + config.brokerId()),
-                new Alarms());
+                new Alarms(),
+                Plugins.NONE);
         this.started = Broker.startWithoutMetrics(config, ports);
     }
 

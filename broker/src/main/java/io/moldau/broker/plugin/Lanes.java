@@ -1,0 +1,11 @@
+package io.moldau.broker.plugin;
+
+import io.moldau.protocol.runtime.Background;
+
+/** The threads of one plug-in. A lane gets only a few of them, so that calls which hang in one leave the others free. */
+@FunctionalInterface
+public interface Lanes {
+
+    /** The threads for the calls on behalf of one client, such as a principal. Any thread. */
+    Background of(String lane);
+}

@@ -1,0 +1,43 @@
+package io.moldau.broker.plugin;
+
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.Endpoint;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The plug-ins that a broker's settings name. Any thread; no loop calls a method that blocks. */
+public interface Plugins extends AutoCloseable {
+
+    /** A broker without plug-ins. */
+    Plugins NONE = List::of;
+
+    /** The plug-ins that are created so far. */
+    List<Plugin<?>> all();
+
+    /** The plug-in behind a port, or null. Those that need the broker's id exist after {@link #configure}. */
+    @SuppressWarnings("unchecked") // the filter checks the type
+    default <P> @Nullable Plugin<P> find(Class<P> port) {
+        return (Plugin<P>) all().stream()
+                .filter(plugin -> port.isInstance(plugin.port()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Creates and configures the plug-ins, once the broker knows its id and its stored settings. Blocks.
+     *
+     * @throws io.moldau.config.ConfigException that names the key and the class of one that cannot work
+     */
+    default void configure(int brokerId, String clusterId, BrokerConfig config) {}
+
+    /**
+     * Tells the plug-ins that the listeners are open. Blocks.
+     *
+     * @param advertised with the ports that are bound
+     */
+    default void start(List<Endpoint> advertised) {}
+
+    /** Closes the plug-ins, after the broker has stopped. Blocks for a bounded time. */
+    @Override
+    default void close() {}
+}
