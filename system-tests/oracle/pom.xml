@@ -319,4 +319,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Plug-ins of other projects, each in a directory plugin-NAME with the libraries that Kafka does not bring. -->
+      <id>chaos</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>plugin-opa</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-opa</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>org.openpolicyagent.kafka</groupId><artifactId>opa-authorizer</artifactId><version>1.5.1</version></artifactItem>
+                    <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>32.0.0-jre</version></artifactItem>
+                    <artifactItem><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><version>1.0.1</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

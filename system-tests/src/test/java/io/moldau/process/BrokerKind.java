@@ -1,5 +1,6 @@
 package io.moldau.process;
 
+import java.util.Map;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ public enum BrokerKind {
     KAFKA(true) {
         @Override
         public JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions) {
-            return launchKafka(host, directory, settings, jvmOptions, ClassPaths.kafka());
+            return launchKafka(host, directory, settings, jvmOptions, ClassPaths.kafka(), "");
         }
     },
     MOLDAU(false) {
@@ -41,8 +42,11 @@ public enum BrokerKind {
     public abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
 
     static JavaProcess launchKafka(
-            Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {
+            Host host, Path directory, Path settings, List<String> jvmOptions, String classPath, String plugins) {
         List<String> options = new ArrayList<>(jvmOptions);
+        if (!plugins.isEmpty()) {
+            options.add(ClassArchive.USE_ONLY);
+        }
         options.add(Log4j.option(directory));
         return JavaProcess.start(
                 host,
@@ -50,12 +54,19 @@ public enum BrokerKind {
                 directory.resolve(OUTPUT),
                 options,
                 classPath,
+                plugins,
+                Map.of(),
                 List.of("kafka.Kafka", settings.toString()));
     }
 
     /** Starts the Moldau on a class path, which may be that of another build. */
     public static JavaProcess launchMoldau(
             Host host, Path directory, Path settings, List<String> jvmOptions, String classPath) {
+        return launchMoldau(host, directory, settings, jvmOptions, classPath, "");
+    }
+
+    static JavaProcess launchMoldau(
+            Host host, Path directory, Path settings, List<String> jvmOptions, String classPath, String plugins) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.addAll(List.of(
                 "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
@@ -72,6 +83,8 @@ public enum BrokerKind {
                 directory.resolve(OUTPUT),
                 options,
                 classPath,
+                "",
+                plugins.isEmpty() ? Map.of() : Map.of("CLASSPATH", plugins),
                 List.of("io.moldau.cli.Moldau", "broker", "start", settings.toString()));
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -38,6 +39,7 @@ public final class BrokerProcess implements AutoCloseable {
     private @Nullable JavaProcess process;
     private @Nullable Path release;
     private @Nullable String kafkaRelease;
+    private String plugins = "";
 
     /**
      * Describes a broker without starting it.
@@ -93,6 +95,12 @@ public final class BrokerProcess implements AutoCloseable {
     /** Replaces the JVM's options (heap, collector). */
     public BrokerProcess withJvmOptions(String... options) {
         jvmOptions = List.of(options);
+        return this;
+    }
+
+    /** Replaces the jars of plug-ins: Kafka has them at the end of its class path, and Moldau in {@code CLASSPATH}. */
+    public BrokerProcess withPlugins(String... classPath) {
+        plugins = String.join(File.pathSeparator, classPath);
         return this;
     }
 
@@ -168,14 +176,13 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Starts a process on the present data, and does not wait for it. */
     public JavaProcess launch() {
-        if (kafkaRelease != null) {
-            process = BrokerKind.launchKafka(
-                    host, directory, writeSettings(), jvmOptions, ClassPaths.kafka(kafkaRelease));
-            return process;
+        if (kind == BrokerKind.KAFKA && release == null) {
+            String classPath = kafkaRelease == null ? ClassPaths.kafka() : ClassPaths.kafka(kafkaRelease);
+            process = BrokerKind.launchKafka(host, directory, writeSettings(), jvmOptions, classPath, plugins);
+        } else {
+            String classPath = release == null ? ClassPaths.moldau() : release.toString();
+            process = BrokerKind.launchMoldau(host, directory, writeSettings(), jvmOptions, classPath, plugins);
         }
-        process = release == null
-                ? kind.launch(host, directory, writeSettings(), jvmOptions)
-                : BrokerKind.launchMoldau(host, directory, writeSettings(), jvmOptions, release.toString());
         return process;
     }
 

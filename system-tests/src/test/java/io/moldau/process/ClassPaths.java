@@ -100,6 +100,11 @@ public final class ClassPaths {
         }
     }
 
+    /** The unchanged jars of another project's plug-in, which the build downloads with {@code -Pchaos}. */
+    public static String plugin(String name) {
+        return oracle("plugin-" + name);
+    }
+
     static Path runs() {
         return Path.of(property("moldau.runs.directory"));
     }

@@ -1,5 +1,7 @@
 package io.moldau.process;
 
+import java.util.Map;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -70,6 +72,23 @@ public final class JavaProcess implements Program {
     /** Starts a JVM on another host. */
     public static JavaProcess start(
             Host host, String name, Path output, List<String> jvmOptions, String classPath, List<String> command) {
+        return start(host, name, output, jvmOptions, classPath, "", Map.of(), command);
+    }
+
+    /**
+     * The same with more variables in its environment.
+     *
+     * @param more empty, or the end of the class path, which the program's archive does not know
+     */
+    static JavaProcess start(
+            Host host,
+            String name,
+            Path output,
+            List<String> jvmOptions,
+            String classPath,
+            String more,
+            Map<String, String> environment,
+            List<String> command) {
         // The JVM archives no classes that an agent may change.
         boolean hasAgent = jvmOptions.stream().anyMatch(option -> option.startsWith("-javaagent"));
         ClassArchive archive = hasAgent ? null : ClassArchive.of(name.split(" ", 2)[0], classPath, jvmOptions);
@@ -89,7 +108,7 @@ public final class JavaProcess implements Program {
         }
         line.addAll(jvmOptions);
         line.add("-cp");
-        line.add(classPath);
+        line.add(more.isEmpty() ? classPath : classPath + File.pathSeparator + more);
         line.addAll(command);
         try {
             Path directory = Objects.requireNonNull(output.toAbsolutePath().getParent());
@@ -98,6 +117,8 @@ public final class JavaProcess implements Program {
                     .redirectErrorStream(true)
                     .redirectOutput(Redirect.appendTo(output.toFile()));
             builder.environment().put("LOG_DIR", directory.toString());
+            builder.environment().remove("CLASSPATH");
+            builder.environment().putAll(environment);
             return new JavaProcess(name, output, builder.start(), archive);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
