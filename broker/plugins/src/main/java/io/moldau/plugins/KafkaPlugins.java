@@ -4,6 +4,7 @@ import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.config.PluginConfig;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +20,12 @@ public final class KafkaPlugins implements Plugins {
     @Override
     public List<Plugin<?>> all() {
         return host.plugins();
+    }
+
+    @Override
+    public void prepare(BrokerConfig config) {
+        host.limit(PluginConfig.of(config.settings()));
+        adapters.forEach(adapter -> adapter.prepare(host, config));
     }
 
     @Override

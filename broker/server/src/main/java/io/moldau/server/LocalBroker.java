@@ -86,14 +86,17 @@ final class LocalBroker implements RunningBroker {
     private final @Nullable EmbeddedZooKeeper zooKeeper;
     private final @Nullable BrokerHttp http;
     private final JmxMetrics metrics;
+    private final Plugins plugins;
 
     private LocalBroker(
             Broker broker,
             NettyLoops loops,
             @Nullable ZkAddress address,
             @Nullable EmbeddedZooKeeper zooKeeper,
-            @Nullable BrokerHttp http) {
+            @Nullable BrokerHttp http,
+            Plugins plugins) {
         this.broker = broker;
+        this.plugins = plugins;
         DiskTraffic.register(broker.monitoring().metrics());
         this.metrics = JmxMetrics.start(broker.id(), broker.monitoring().metrics());
         this.loops = loops;
@@ -104,19 +107,23 @@ final class LocalBroker implements RunningBroker {
 
     /** Starts a broker and, when none is configured, a ZooKeeper in its first log directory. */
     static LocalBroker start(BrokerConfig config) throws IOException {
-        if (hasTls(config)) {
-            CipherWarmUp.start();
-        }
-        BrokerHttp http = BrokerHttp.open(config);
+        Plugins plugins = LazyPlugins.ofProcess();
+        BrokerHttp http = null;
         try {
-            return start(config, http);
+            plugins.prepare(config);
+            if (hasTls(config)) {
+                CipherWarmUp.start();
+            }
+            http = BrokerHttp.open(config);
+            return start(config, http, plugins);
         } catch (IOException | RuntimeException e) {
+            plugins.close();
             close(http);
             throw e;
         }
     }
 
-    private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http) throws IOException {
+    private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http, Plugins plugins) throws IOException {
         EmbeddedZooKeeper zooKeeper =
                 config.usesZooKeeper() && config.zooKeeper().embedded() ? startZooKeeper(config) : null;
         Alarms alarms = new Alarms();
@@ -137,7 +144,7 @@ final class LocalBroker implements RunningBroker {
         NettyLoops loops = new NettyLoops(networkLoops(config), 1, NettyLoops.Placement.SHARED, END_PROCESS);
         try {
             ZkAddress address = zooKeeper == null ? configuredAddress(config.zooKeeper()) : zooKeeper.address();
-            Broker broker = Broker.start(config, ports(config, loops, address, alarms), created -> {
+            Broker broker = Broker.start(config, ports(config, loops, address, alarms, plugins), created -> {
                         if (http != null) {
                             http.watch(created);
                         }
@@ -146,7 +153,7 @@ final class LocalBroker implements RunningBroker {
             if (http != null) {
                 http.onStarted(broker);
             }
-            return new LocalBroker(broker, loops, address, zooKeeper, http);
+            return new LocalBroker(broker, loops, address, zooKeeper, http, plugins);
         } catch (IOException | RuntimeException e) {
             loops.close();
             close(zooKeeper);
@@ -158,7 +165,7 @@ final class LocalBroker implements RunningBroker {
         return config.servers() == null ? null : ZkAddress.parse(config.servers() + config.chroot());
     }
 
-    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms)
+    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms, Plugins plugins)
             throws IOException {
         List<Disk> disks = new ArrayList<>();
         for (String directory : config.storage().directories()) {
@@ -198,7 +205,7 @@ final class LocalBroker implements RunningBroker {
                 new LogbackLevels(),
                 Holds.of(config, bootId),
                 alarms,
-                Plugins.NONE);
+                plugins);
     }
 
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {
@@ -319,6 +326,7 @@ final class LocalBroker implements RunningBroker {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        plugins.close();
         metrics.close();
         loops.close();
         close(zooKeeper);

@@ -24,6 +24,14 @@ public interface Plugins extends AutoCloseable {
     }
 
     /**
+     * Creates the plug-ins that the broker needs before its first connection. Blocks.
+     *
+     * @param config without the stored settings
+     * @throws io.moldau.config.ConfigException that names the key and the class of one that cannot work
+     */
+    default void prepare(BrokerConfig config) {}
+
+    /**
      * Creates and configures the plug-ins, once the broker knows its id and its stored settings. Blocks.
      *
      * @throws io.moldau.config.ConfigException that names the key and the class of one that cannot work
@@ -36,6 +44,16 @@ public interface Plugins extends AutoCloseable {
      * @param advertised with the ports that are bound
      */
     default void start(List<Endpoint> advertised) {}
+
+    /**
+     * Asks the plug-ins about a change of the settings that is not stored yet. Blocks for a bounded time.
+     *
+     * @throws io.moldau.config.ConfigException with the reason of one that refuses
+     */
+    default void validate(BrokerConfig proposed) {}
+
+    /** Tells the plug-ins of the settings in force, and logs their failures. Blocks for a bounded time. */
+    default void reconfigure(BrokerConfig config) {}
 
     /** Closes the plug-ins, after the broker has stopped. Blocks for a bounded time. */
     @Override

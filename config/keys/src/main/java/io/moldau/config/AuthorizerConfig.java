@@ -23,7 +23,7 @@ public record AuthorizerConfig(boolean enabled, Set<String> superUsers, boolean 
     private static final String CLASS = "authorizer.class.name";
 
     /** The authorizer classes of all Kafka versions; they make the same decisions. */
-    private static final List<String> CLASSES = List.of(
+    static final List<String> CLASSES = List.of(
             "kafka.security.authorizer.AclAuthorizer",
             "kafka.security.auth.SimpleAclAuthorizer",
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer");

@@ -135,6 +135,13 @@ public final class Settings {
                 .orElse(null);
     }
 
+    /** Every setting of a broker as it is written, also those that the table lacks; a dynamic one hides the file's. */
+    public Map<String, String> written() {
+        Map<String, String> all = new HashMap<>();
+        layers.forEach(layer -> layer.values().forEach(all::putIfAbsent));
+        return all;
+    }
+
     /** Whether this key is set for one listener, with its prefix. */
     public boolean isSetFor(String listener, String name) {
         return layers.stream().anyMatch(layer -> layer.values().containsKey(KeyTable.prefixOf(listener) + name));

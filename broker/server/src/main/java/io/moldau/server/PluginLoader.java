@@ -1,0 +1,143 @@
+package io.moldau.server;
+
+import io.moldau.config.ConfigException;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The class loader of the module of plug-ins and of the user's jars. They see the JDK, Moldau's classes, SLF4J and the
+ * codecs, and none of Moldau's other libraries, so they may bring any version of those. Any thread.
+ */
+public final class PluginLoader extends URLClassLoader {
+
+    private static final String MODULE = "io.moldau.plugins.";
+
+    /** The codecs load native libraries, which one class loader at most can do. */
+    private static final List<String> SHARED =
+            List.of("io.moldau.", "org.slf4j.", "org.xerial.snappy.", "net.jpountz.", "com.github.luben.zstd.");
+
+    private static @Nullable PluginLoader ofProcess;
+
+    static {
+        registerAsParallelCapable();
+    }
+
+    private final String places;
+
+    private PluginLoader(List<URL> urls, String places) {
+        super("plugins", urls.toArray(URL[]::new), getPlatformClassLoader());
+        this.places = places;
+    }
+
+    /**
+     * The one loader of this process; the first call lists the jars.
+     *
+     * @throws ConfigException if the module is not installed
+     */
+    public static synchronized PluginLoader get() {
+        if (ofProcess == null) {
+            ofProcess = of(System.getProperty("java.class.path"), Objects.toString(System.getenv("CLASSPATH"), ""));
+        }
+        return ofProcess;
+    }
+
+    static PluginLoader of(String ownClassPath, String usersClassPath) {
+        Path home = directoryOfJar(ownClassPath);
+        Path module = home.resolve("lib/plugins");
+        // First, so that a kafka-clients among the user's jars does not take the place of ours.
+        List<Path> entries = new ArrayList<>(jarsIn(module));
+        if (entries.isEmpty()) {
+            throw new ConfigException("the settings name a plug-in, but " + module + " has no jars to run it with");
+        }
+        for (String entry : usersClassPath.split(File.pathSeparator, -1)) {
+            if (entry.equals("*") || entry.endsWith(File.separator + "*")) {
+                entries.addAll(jarsIn(Path.of(entry.substring(0, entry.length() - 1))));
+            } else if (!entry.isEmpty()) {
+                entries.add(Path.of(entry));
+            }
+        }
+        // A checkout has its jar in bin/target.
+        Path libs = (home.endsWith("bin/target") ? home.resolve("../..").normalize() : home).resolve("libs");
+        entries.addAll(jarsIn(libs));
+        return new PluginLoader(
+                entries.stream().map(PluginLoader::url).toList(),
+                (usersClassPath.isEmpty() ? "CLASSPATH, which is not set," : "CLASSPATH=" + usersClassPath) + " and "
+                        + libs.resolve("*"));
+    }
+
+    private static Path directoryOfJar(String classPath) {
+        return Stream.of(classPath.split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath().normalize())
+                .filter(entry -> entry.endsWith("moldau.jar"))
+                .map(entry -> entry.resolveSibling(""))
+                .findFirst()
+                .orElseThrow(() -> new ConfigException(
+                        "the settings name a plug-in, which only a process that moldau.jar has started can load"));
+    }
+
+    private static List<Path> jarsIn(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new ConfigException("cannot list the jars of plug-ins in " + directory + ": " + e, e);
+        }
+    }
+
+    private static URL url(Path entry) {
+        try {
+            return entry.toUri().toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * A new instance of a public class of the module, by its constructor without arguments.
+     *
+     * @param name within the package {@code io.moldau.plugins}
+     * @param type an interface of Moldau or of the JDK
+     */
+    public <T> T entry(String name, Class<T> type) {
+        try {
+            return loadClass(MODULE + name).asSubclass(type).getConstructor().newInstance();
+        } catch (ReflectiveOperationException | LinkageError e) {
+            Throwable cause = e instanceof InvocationTargetException thrown ? thrown.getTargetException() : e;
+            throw new ConfigException("the jars in lib/plugins are not those of this release: " + cause, e);
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (name.startsWith(MODULE) || SHARED.stream().noneMatch(name::startsWith)) {
+            return super.loadClass(name, resolve);
+        }
+        try {
+            return PluginLoader.class.getClassLoader().loadClass(name);
+        } catch (ClassNotFoundException e) {
+            return super.loadClass(name, resolve); // such as an extension of SLF4J
+        }
+    }
+
+    /** Where the user's classes are looked for. */
+    @Override
+    public String toString() {
+        return places;
+    }
+}
