@@ -1,5 +1,7 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
+import io.moldau.broker.api.cluster.ConfigPolicy;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AlterConfigsHandler;
 import io.moldau.broker.api.cluster.AlterQuorumHandler;
@@ -67,6 +69,9 @@ record ClusterGraph(
                 metadata,
                 new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()),
                 named);
+        ConfigPolicy policy = new ConfigPolicy(
+                ports.plugins().find(AlterConfigPolicyPort.class),
+                broker.config().settings().getBoolean("alter.config.policy.kraft.compatibility.enable"));
         Loggers loggers = new Loggers(broker.id(), ports.logLevels());
         QuorumCalls calls = quorum.map(QuorumGraph::calls).orElseGet(() -> new QuorumCalls(broker.loop(), null, null));
         return List.of(
@@ -79,8 +84,8 @@ record ClusterGraph(
                 broker.awaitingMetadata(new DescribeConfigsHandler(
                         configs.broker(), broker.id(), configs.topics(), metadata, loggers, named)),
                 broker.awaitingMetadata(new ListConfigResourcesHandler(broker::image, named)),
-                broker.awaitingMetadata(new AlterConfigsHandler(changes)),
-                broker.awaitingMetadata(new IncrementalAlterConfigsHandler(changes, loggers)),
+                broker.awaitingMetadata(new AlterConfigsHandler(changes, policy)),
+                broker.awaitingMetadata(new IncrementalAlterConfigsHandler(changes, loggers, policy)),
                 new DescribeClientQuotasHandler(ports.store(), broker.loop()),
                 new AlterClientQuotasHandler(changes),
                 new DescribeQuorumHandler(calls, broker.listener(), ports.clock()),

@@ -1,5 +1,9 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.cluster.CreateTopicPolicyPort;
+import io.moldau.broker.api.cluster.TopicPolicy;
+import io.moldau.broker.plugin.Plugin;
+import org.jspecify.annotations.Nullable;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
@@ -86,6 +90,7 @@ final class ControlPlane implements Part {
     private final IsrChanges isrChanges;
     private final Forwarder forwarder;
     private final AutoCreation creation;
+    private final @Nullable TopicPolicy topicPolicy;
     private final AlterPartitionHandler alterPartition;
     private final AllocateProducerIdsHandler allocateProducerIds;
     private final ControlledShutdownHandler controlledShutdown;
@@ -130,8 +135,10 @@ final class ControlPlane implements Part {
         this.isrChanges = new IsrRequests(
                 id, metadata::brokerEpoch, metadata::hasTopicIds, controllerChannel, ports.controllerLoop());
         this.forwarder = new Forwarder(id, listener, dialer, metadata);
-        TopicWriter writer =
-                config.authorizer().enabled() ? new TopicWriter(ports.store(), broker.loop(), ports.random()) : null;
+        Plugin<CreateTopicPolicyPort> plugin = ports.plugins().find(CreateTopicPolicyPort.class);
+        this.topicPolicy = plugin == null ? null : new TopicPolicy(plugin, broker.loop());
+        TopicWriter writer = config.authorizer().enabled() || topicPolicy != null
+                ? new TopicWriter(ports.store(), broker.loop(), ports.random(), topicPolicy) : null;
         this.creation = new AutoCreation(config.topicCreation(), controller, forwarder, broker::image, writer);
         MissedDeletions.removeFrom(metadata, ports.store(), broker.loop());
         MembershipAlarms.Sources known = new MembershipAlarms.Sources(
@@ -212,6 +219,7 @@ final class ControlPlane implements Part {
     @Override
     public List<ApiHandler<?>> handlers() {
         MetadataCache metadata = broker.metadata();
+        ApiHandler<?> createTopics = new CreateTopicsHandler(controller, broker.configs().broker(), metadata, topicPolicy);
         return List.of(
                 new LeaderAndIsrHandler(controllerRequests),
                 new UpdateMetadataHandler(controllerRequests),
@@ -220,7 +228,8 @@ final class ControlPlane implements Part {
                 alterPartition,
                 allocateProducerIds,
                 controlledShutdown,
-                forwarding(new CreateTopicsHandler(controller, broker.configs().broker(), metadata)),
+                // The controller may lack this policy yet, and would take all forwarded requests for those of one client.
+                topicPolicy == null ? forwarding(createTopics) : createTopics,
                 forwarding(new DeleteTopicsHandler(
                         controller, broker.loop(), metadata, broker.config().topicCreation())),
                 forwarding(new CreatePartitionsHandler(controller, metadata)),

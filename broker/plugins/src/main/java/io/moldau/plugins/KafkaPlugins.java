@@ -5,14 +5,13 @@ import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.PluginConfig;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The entry to this module, which the broker's process creates by reflection. */
 public final class KafkaPlugins implements Plugins {
 
     private final PluginHost host = new PluginHost();
-    private final List<Adapter> adapters = new ArrayList<>();
+    private final List<Adapter> adapters = List.of(new PolicyAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}

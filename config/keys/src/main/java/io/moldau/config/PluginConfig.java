@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,8 @@ public record PluginConfig(List<Named> classes, int timeoutMs, int threads, int 
 
     private static final List<Kind> KINDS = List.of(
             // One line for each key.
+            new Kind("create.topic.policy.class.name", List.of()),
+            new Kind("alter.config.policy.class.name", List.of()),
             new Kind("authorizer.class.name", AuthorizerConfig.CLASSES));
 
     /**
@@ -76,6 +79,20 @@ public record PluginConfig(List<Named> classes, int timeoutMs, int threads, int 
     /** Whether the broker has to load the module of plug-ins. */
     public boolean isNeeded() {
         return !classes.isEmpty();
+    }
+
+    /**
+     * The class of a key that names one for the whole broker.
+     *
+     * @throws ConfigException if it names several
+     */
+    public Optional<Named> single(String key) {
+        List<Named> named =
+                classes.stream().filter(each -> each.setting().equals(key)).toList();
+        if (named.size() > 1) {
+            throw new ConfigException(key + " names " + named.size() + " classes, and takes one");
+        }
+        return named.stream().findFirst();
     }
 
     /** The classes that a key names, with or without a prefix. */

@@ -114,8 +114,6 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "create.topic.policy.class.name,com.example.Policy",
-        "alter.config.policy.class.name,com.example.Policy",
         "remote.log.storage.system.enable,true",
     })
     void refusesProtectionsThatAreNotSupported(String key, String value) {

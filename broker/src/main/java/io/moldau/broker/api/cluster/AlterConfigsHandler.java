@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -19,8 +20,15 @@ import java.util.function.Consumer;
 public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest> {
 
     private final ConfigChanges changes;
+    private final ConfigPolicy policy;
 
     public AlterConfigsHandler(ConfigChanges changes) {
+        this(changes, ConfigPolicy.NONE);
+    }
+
+    /** Stores only the changes that {@code policy} accepts. */
+    public AlterConfigsHandler(ConfigChanges changes, ConfigPolicy policy) {
+        this.policy = policy;
         this.changes = changes;
     }
 
@@ -31,7 +39,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
 
     @Override
     public void handle(Request request, AlterConfigsRequest message) {
-        answer(request.access(), request::requireAwaited, message, request::respond);
+        answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
     }
 
     /**
@@ -40,16 +48,19 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
      * @param requireAwaited throws an {@link ApiException} once the client has given up
      */
     void answer(
+            Principal client,
             Access access,
             Runnable requireAwaited,
             AlterConfigsRequest message,
             Consumer<AlterConfigsResponse> respond) {
+        ConfigPolicy.Guarded guarded = policy.guard(client.toString(), changes);
         changes.forEachAllowed(
                 access,
                 message.resources(),
                 AlterConfigsHandler::resource,
-                (requested, done) -> changes.change(
+                (requested, done) -> guarded.change(
                         resource(requested),
+() -> edits(requested),
                         (validator, before) -> {
                             requireAwaited.run();
                             return replacement(requested, validator);
@@ -62,10 +73,13 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
     }
 
     private static Map<String, String> replacement(AlterConfigsResource requested, ConfigValidator validator) {
-        List<ConfigEdit> edits = requested.configs().stream()
+        return ConfigEdit.apply(edits(requested), Map.of(), validator);
+    }
+
+    private static List<ConfigEdit> edits(AlterConfigsResource requested) {
+        return requested.configs().stream()
                 .map(config -> new ConfigEdit(config.name(), ConfigEdit.Operation.SET, config.value()))
                 .toList();
-        return ConfigEdit.apply(edits, Map.of(), validator);
     }
 
     private static ConfigResource resource(AlterConfigsResource requested) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.protocol.security.Principal;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
@@ -33,6 +34,9 @@ public final class AutoCreation {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCreation.class);
     static final int MAX_IN_FLIGHT = 100;
 
+    /** The client of a policy for the internal topics, which no single client asks for. */
+    private static final String BROKER = "broker";
+
     private static final int TIMEOUT_MS = 5_000;
 
     /**
@@ -53,7 +57,7 @@ public final class AutoCreation {
         this(config, controller, forwarder, image, null);
     }
 
-    /** @param writer creates the topics in place of the controller, on a broker with an authorizer; else null */
+    /** @param writer creates the topics in place of the controller, on a broker with an authorizer or a policy; else null */
     public AutoCreation(
             TopicCreationConfig config,
             Controller controller,
@@ -76,18 +80,24 @@ public final class AutoCreation {
      * Requests a topic that a client's request names; false when auto-creation is off, or when too many topics are
      * being created.
      */
-    boolean request(String name, RequestQuotas quotas) {
+    boolean request(Principal client, String name, RequestQuotas quotas) {
         if (!config.autoCreate()) {
             return false;
         } else if (name.equals(InternalTopics.OFFSETS)) {
             return requestOffsets();
         }
-        return name.equals(InternalTopics.TRANSACTIONS) ? requestTransactions() : create(ordinary(name), quotas);
+        return name.equals(InternalTopics.TRANSACTIONS) ? requestTransactions() : create(client.toString(), ordinary(name), quotas);
+    }
+
+    /** The error for a topic that is requested: that of a policy which has refused it a moment ago, or one to retry. */
+    ErrorCode errorOfRequested(String name) {
+        ErrorCode refusal = writer == null ? null : writer.lastRefusal(name);
+        return refusal == null ? ErrorCode.LEADER_NOT_AVAILABLE : refusal;
     }
 
     /** Requests the topic of the group coordinators; false when too many topics are being created. */
     public boolean requestOffsets() {
-        return create(
+        return create(BROKER,
                 internal(InternalTopics.OFFSETS, config.offsets(), Map.of("compression.type", "producer")),
                 RequestQuotas.NONE);
     }
@@ -101,7 +111,7 @@ public final class AutoCreation {
                 "unclean.leader.election.enable", "false",
                 "compression.type", "uncompressed",
                 "min.insync.replicas", Integer.toString(minIsr));
-        return create(internal(InternalTopics.TRANSACTIONS, wanted, more), RequestQuotas.NONE);
+        return create(BROKER, internal(InternalTopics.TRANSACTIONS, wanted, more), RequestQuotas.NONE);
     }
 
     private NewTopic ordinary(String name) {
@@ -121,7 +131,7 @@ public final class AutoCreation {
         return config.growsInternal() ? Math.min(wanted.maxReplicationFactor(), live) : wanted.maxReplicationFactor();
     }
 
-    private boolean create(NewTopic topic, RequestQuotas quotas) {
+    private boolean create(String client, NewTopic topic, RequestQuotas quotas) {
         if (!image.get().isComplete()) {
             return false;
         }
@@ -130,7 +140,7 @@ public final class AutoCreation {
             return false;
         }
         if (writer != null) {
-            writer.create(topic, image.get(), (error, message) -> {
+            writer.create(client, topic, image.get(), (error, message) -> {
                 inFlight.decrementAndGet();
                 report(topic, quotas, error, message);
             });

@@ -88,6 +88,9 @@ public final class ConfigChanges {
          * @throws ApiException to refuse the change
          */
         Map<String, String> apply(ConfigValidator validator, Map<String, String> before);
+
+        /** Sees all overrides whenever they have passed the checks, and may refuse them as {@link #apply} does. */
+        default void inspect(Map<String, String> after) {}
     }
 
     /** The loop on which the store answers. */
@@ -260,6 +263,7 @@ public final class ConfigChanges {
         TransactionSize.problemOf("the settings", ConfigNode.encode(after)).ifPresent(problem -> {
             throw new ApiException(ErrorCode.INVALID_CONFIG, problem);
         });
+        edit.inspect(after);
         return after;
     }
 

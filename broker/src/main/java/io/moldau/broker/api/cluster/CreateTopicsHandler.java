@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -47,8 +48,16 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     private final Controller controller;
     private final CurrentBrokerConfig config;
     private final MetadataCache metadata;
+    private final @Nullable TopicPolicy policy;
 
     public CreateTopicsHandler(Controller controller, CurrentBrokerConfig config, MetadataCache metadata) {
+        this(controller, config, metadata, null);
+    }
+
+    /** Creates only the topics that {@code policy} accepts, if there is one. */
+    public CreateTopicsHandler(
+            Controller controller, CurrentBrokerConfig config, MetadataCache metadata, @Nullable TopicPolicy policy) {
+        this.policy = policy;
         this.controller = controller;
         this.config = config;
         this.metadata = metadata;
@@ -61,7 +70,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
 
     @Override
     public void handle(Request request, CreateTopicsRequest message) {
-        answer(request.access(), request.quotas(), message, request::respond);
+        answer(request.identity().principal(), request.access(), request.quotas(), message, request::respond);
     }
 
     /**
@@ -69,7 +78,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
      * request.
      */
     void answer(
-            Access access, RequestQuotas quotas, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
+            Principal client, Access access, RequestQuotas quotas, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatableTopic::name).toList());
         Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
@@ -105,11 +114,8 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             respond.accept(response(results));
             return;
         }
-        ControllerMutations.<NewTopic, TopicImage>submit(
-                message.validateOnly() ? RequestQuotas.NONE : quotas,
+        creation(client, quotas, message.validateOnly()).accept(
                 wanted,
-                this::newPartitions,
-                (admitted, done) -> controller.createTopics(admitted, message.validateOnly(), done),
                 answer -> {
                     List<TopicImage> created = new ArrayList<>();
                     answer.ifPresent(outcomes -> {
@@ -131,6 +137,18 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                                 respond.accept(response(results));
                             });
                 });
+    }
+
+    private TopicPolicy.Creation creation(Principal client, RequestQuotas quotas, boolean validateOnly) {
+        TopicPolicy.Creation real = (topics, answered) -> ControllerMutations.<NewTopic, TopicImage>submit(
+                validateOnly ? RequestQuotas.NONE : quotas,
+                topics,
+                this::newPartitions,
+                (admitted, done) -> controller.createTopics(admitted, validateOnly, done),
+                answered);
+        return policy == null
+                ? real
+                : policy.guard(client.toString(), (topics, done) -> controller.createTopics(topics, true, done), real);
     }
 
     private int newPartitions(NewTopic topic) {

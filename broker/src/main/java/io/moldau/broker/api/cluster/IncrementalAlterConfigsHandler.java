@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -19,9 +20,16 @@ import java.util.function.Consumer;
 public final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequest> {
 
     private final ConfigChanges changes;
+    private final ConfigPolicy policy;
     private final Loggers loggers;
 
     public IncrementalAlterConfigsHandler(ConfigChanges changes, Loggers loggers) {
+        this(changes, loggers, ConfigPolicy.NONE);
+    }
+
+    /** Stores only the changes that {@code policy} accepts. */
+    public IncrementalAlterConfigsHandler(ConfigChanges changes, Loggers loggers, ConfigPolicy policy) {
+        this.policy = policy;
         this.changes = changes;
         this.loggers = loggers;
     }
@@ -33,7 +41,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
 
     @Override
     public void handle(Request request, IncrementalAlterConfigsRequest message) {
-        answer(request.access(), request::requireAwaited, message, request::respond);
+        answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
     }
 
     /**
@@ -42,10 +50,12 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
      * @param requireAwaited throws an {@link ApiException} once the client has given up
      */
     void answer(
+            Principal client,
             Access access,
             Runnable requireAwaited,
             IncrementalAlterConfigsRequest message,
             Consumer<IncrementalAlterConfigsResponse> respond) {
+        ConfigPolicy.Guarded guarded = policy.guard(client.toString(), changes);
         changes.forEachAllowed(
                 access,
                 message.resources(),
@@ -54,8 +64,9 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
                     if (requested.resourceType() == ConfigResource.BROKER_LOGGER) {
                         done.accept(alterLoggers(requested, message.validateOnly()));
                     } else {
-                        changes.change(
+                        guarded.change(
                                 resource(requested),
+() -> edits(requested),
                                 (validator, before) -> {
                                     requireAwaited.run();
                                     return edit(requested, validator, before);

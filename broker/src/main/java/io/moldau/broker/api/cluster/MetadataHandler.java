@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import java.util.function.Predicate;
+import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
@@ -52,18 +54,18 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     @Override
     public void handle(Request request, MetadataRequest message) {
         request.respond(answer(
-                request.access(), request.quotas(), message, request.header().apiVersion(), request.listener()));
+                request.identity().principal(), request.access(), request.quotas(), message, request.header().apiVersion(), request.listener()));
     }
 
     /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
     MetadataResponse answer(
-            Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
+            Principal client, Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
         MetadataImage image = metadata.image();
         return MetadataResponse.builder()
                 .brokers(brokers(image, listener))
                 .clusterId(clusterId)
                 .controllerId(image.controllerId())
-                .topics(topics(image, message, version, listener, access, quotas))
+                .topics(topics(image, message, version, listener, access, name -> autoCreation.request(client, name, quotas)))
                 .clusterAuthorizedOperations(
                         message.includeClusterAuthorizedOperations()
                                 ? access.clusterOperations()
@@ -102,7 +104,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             int version,
             String listener,
             Access access,
-            RequestQuotas quotas) {
+            Predicate<String> create) {
         TopicDescriber describer = new TopicDescriber(
                 image,
                 listener,
@@ -125,7 +127,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             // Describes each topic once, however often the request names it: the description may be a thousand times as
             // long as the name.
             if (nameOf(topic) == null ? ids.add(topic.topicId()) : names.add(topic.name())) {
-                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, quotas));
+                answers.add(topic(image, describer, topic, version, message.allowAutoTopicCreation(), access, create));
             }
         }
         return answers;
@@ -143,7 +145,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
             int version,
             boolean mayCreate,
             Access access,
-            RequestQuotas quotas) {
+            Predicate<String> create) {
         String name = nameOf(requested);
         if (name == null && version < FIRST_VERSION_BY_ID) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "requests can name topics by id only from version 12 on");
@@ -169,8 +171,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
         } else if (TopicNames.problemOf(name).isPresent()) {
             return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO);
         }
-        boolean created = mayCreate && !name.equals(MetadataLog.TOPIC) && autoCreation.request(name, quotas);
-        return failed(created ? ErrorCode.LEADER_NOT_AVAILABLE : image.unknownTopicError(), name, Uuid.ZERO);
+        boolean created = mayCreate && !name.equals(MetadataLog.TOPIC) && create.test(name);
+        return failed(created ? autoCreation.errorOfRequested(name) : image.unknownTopicError(), name, Uuid.ZERO);
     }
 
     private static MetadataResponseTopic failed(ErrorCode error, @Nullable String name, Uuid id) {

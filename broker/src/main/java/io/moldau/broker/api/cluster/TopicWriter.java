@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import org.jspecify.annotations.Nullable;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
@@ -34,8 +35,15 @@ public final class TopicWriter {
     private final MetadataStore store;
     private final Loop storeLoop;
     private final RandomGenerator random;
+    private final @Nullable TopicPolicy policy;
 
     public TopicWriter(MetadataStore store, Loop storeLoop, RandomGenerator random) {
+        this(store, storeLoop, random, null);
+    }
+
+    /** Creates only the topics that {@code policy} accepts, if there is one; its loop must be {@code storeLoop}. */
+    public TopicWriter(MetadataStore store, Loop storeLoop, RandomGenerator random, @Nullable TopicPolicy policy) {
+        this.policy = policy;
         this.store = store;
         this.storeLoop = storeLoop;
         this.random = random;
@@ -44,10 +52,11 @@ public final class TopicWriter {
     /**
      * Creates a topic on the live brokers of {@code image}. Any thread.
      *
+     * @param client for whom the policy is asked
      * @param topic has a valid name and no assignment
      * @param done receives NONE, or the error and its explanation; at once or on the store's loop
      */
-    void create(NewTopic topic, MetadataImage image, BiConsumer<ErrorCode, String> done) {
+    void create(String client, NewTopic topic, MetadataImage image, BiConsumer<ErrorCode, String> done) {
         String inMetrics = TopicNames.inMetrics(topic.name());
         if (topic.replicationFactor() > image.brokers().size()) {
             done.accept(ErrorCode.INVALID_REPLICATION_FACTOR, "fewer brokers are alive than it needs replicas");
@@ -56,8 +65,20 @@ public final class TopicWriter {
                         && TopicNames.inMetrics(other).equals(inMetrics))) {
             done.accept(ErrorCode.INVALID_TOPIC_EXCEPTION, "it differs from another topic only in '.' and '_'");
         } else {
-            storeLoop.run(() -> write(topic, image, outcome -> done.accept(errorOf(outcome), outcome.toString())));
+            Runnable write = () -> write(topic, image, outcome -> done.accept(errorOf(outcome), outcome.toString()));
+            if (policy == null) {
+                storeLoop.run(write);
+            } else {
+                policy.checkAutomatic(client, topic,
+                        refusal -> refusal.ifPresentOrElse(e -> done.accept(e.error(), String.valueOf(e.getMessage())), write));
+            }
         }
+    }
+
+    /** Why the policy has refused this topic a moment ago, or null. */
+    @Nullable
+    ErrorCode lastRefusal(String topic) {
+        return policy == null ? null : policy.lastRefusal(topic);
     }
 
     private void write(NewTopic topic, MetadataImage image, Consumer<Outcome<?>> done) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.protocol.security.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -90,7 +91,7 @@ class ConfigHandlersTest {
 
     private ErrorCode alter(byte type, String resource, boolean validateOnly, AlterableConfig... edits) {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
-        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
+        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
                 Access.UNRESTRICTED,
                 () -> {},
                 IncrementalAlterConfigsRequest.builder()
@@ -223,7 +224,7 @@ class ConfigHandlersTest {
                     .build());
         }
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
-        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
+        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
                 Access.UNRESTRICTED,
                 () -> {},
                 IncrementalAlterConfigsRequest.builder().resources(resources).build(),
@@ -236,7 +237,7 @@ class ConfigHandlersTest {
     void alterConfigsReplacesAllSettings() {
         alter(TOPIC, "t", false, edit("retention.ms", SET, "5"));
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
-        AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+        AlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
                 Access.UNRESTRICTED,
                 () -> {},
                 AlterConfigsRequest.builder()
@@ -418,7 +419,7 @@ class ConfigHandlersTest {
 
     private ErrorCode replace(byte type, String resource, Map<String, String> settings) {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
-        AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+        AlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
                 Access.UNRESTRICTED,
                 () -> {},
                 AlterConfigsRequest.builder()

@@ -28,6 +28,7 @@ import io.moldau.protocol.message.MetadataRequest;
 import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ class TopicHandlersTest {
     private List<CreatableTopicResult> create(OneBroker at, boolean validateOnly, CreatableTopic... topics) {
         CreateTopicsHandler handler = new CreateTopicsHandler(at.controller, at.currentConfig, at.metadata);
         CreateTopicsResponse response = at.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 RequestQuotas.NONE,
                 CreateTopicsRequest.builder()
@@ -66,7 +68,13 @@ class TopicHandlersTest {
         AutoCreation autoCreation =
                 new AutoCreation(at.config.topicCreation(), at.controller, at.forwarder, at.metadata::image);
         MetadataResponse response = new MetadataHandler(at.metadata, "cluster", autoCreation)
-                .answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, version, OneBroker.LISTENER);
+                .answer(
+                        Principal.ANONYMOUS,
+                        Access.UNRESTRICTED,
+                        RequestQuotas.NONE,
+                        request,
+                        version,
+                        OneBroker.LISTENER);
         at.scheduler.runReady();
         assertThat(response.size(version)).isPositive();
         return response;
@@ -104,8 +112,8 @@ class TopicHandlersTest {
                 .topics(List.of(MetadataRequestTopic.builder().name("t").build()))
                 .allowAutoTopicCreation(true)
                 .build();
-        MetadataResponse response =
-                untold.answer(Access.UNRESTRICTED, RequestQuotas.NONE, request, 12, OneBroker.LISTENER);
+        MetadataResponse response = untold.answer(
+                Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, request, 12, OneBroker.LISTENER);
         assertThat(error(response.topics().get(0).errorCode())).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
         broker.scheduler.runReady();
         assertThat(broker.metadata.image().topics()).isEmpty();
@@ -221,6 +229,7 @@ class TopicHandlersTest {
         List<CreateTopicsResponse> answers = new ArrayList<>();
         CreateTopicsRequest.Builder request = CreateTopicsRequest.builder().timeoutMs(500);
         handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 RequestQuotas.NONE,
                 request.topics(List.of(topic("t").build())).build(),
@@ -232,6 +241,7 @@ class TopicHandlersTest {
 
         broker.holdBack = true;
         handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 RequestQuotas.NONE,
                 request.topics(List.of(topic("u").build())).build(),
@@ -458,7 +468,8 @@ class TopicHandlersTest {
                 "cluster",
                 new AutoCreation(
                         broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image));
-        assertThatThrownBy(() -> handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, byId, 10, OneBroker.LISTENER))
+        assertThatThrownBy(() -> handler.answer(
+                        Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, byId, 10, OneBroker.LISTENER))
                 .isInstanceOf(ApiException.class);
         assertThat(handler.failure(byId, new ApiException(ErrorCode.INVALID_REQUEST))
                         .size(10))
@@ -488,11 +499,14 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 eager.config.topicCreation(), eager.controller, eager.forwarder, eager.metadata::image);
         for (int i = 0; i < AutoCreation.MAX_IN_FLIGHT; i++) {
-            assertThat(autoCreation.request("t" + i, RequestQuotas.NONE)).isTrue();
+            assertThat(autoCreation.request(Principal.ANONYMOUS, "t" + i, RequestQuotas.NONE))
+                    .isTrue();
         }
-        assertThat(autoCreation.request("onemore", RequestQuotas.NONE)).isFalse();
+        assertThat(autoCreation.request(Principal.ANONYMOUS, "onemore", RequestQuotas.NONE))
+                .isFalse();
         eager.scheduler.runReady();
-        assertThat(autoCreation.request("onemore", RequestQuotas.NONE)).isTrue();
+        assertThat(autoCreation.request(Principal.ANONYMOUS, "onemore", RequestQuotas.NONE))
+                .isTrue();
     }
 
     @Test
@@ -501,12 +515,19 @@ class TopicHandlersTest {
         AutoCreation autoCreation = new AutoCreation(
                 broker.config.topicCreation(), broker.controller, broker.forwarder, broker.metadata::image);
         MetadataHandler handler = new MetadataHandler(broker.metadata, "cluster", autoCreation);
-        MetadataResponse response = handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 9, "INTERNAL");
+        MetadataResponse response = handler.answer(
+                Principal.ANONYMOUS, Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 9, "INTERNAL");
         assertThat(response.brokers()).isEmpty();
         assertThat(response.topics().get(0).partitions().get(0).leaderId()).isEqualTo(-1);
         assertThat(response.topics().get(0).partitions().get(0).errorCode())
                 .isEqualTo(ErrorCode.LISTENER_NOT_FOUND.code());
-        assertThat(handler.answer(Access.UNRESTRICTED, RequestQuotas.NONE, asking("t"), 5, "INTERNAL")
+        assertThat(handler.answer(
+                                Principal.ANONYMOUS,
+                                Access.UNRESTRICTED,
+                                RequestQuotas.NONE,
+                                asking("t"),
+                                5,
+                                "INTERNAL")
                         .topics()
                         .get(0)
                         .partitions()

@@ -18,7 +18,7 @@ class TopicWriterTest extends StoreFixture {
 
     private void create(String name) {
         new TopicWriter(store, loop, new Random(1))
-                .create(new NewTopic(name, 1, 1, Map.of(), Map.of()), image, (error, message) -> {});
+                .create("broker", new NewTopic(name, 1, 1, Map.of(), Map.of()), image, (error, message) -> {});
         scheduler.runReady();
     }
 
