@@ -13,7 +13,10 @@ import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.security.SecurityView;
+import io.moldau.broker.security.acl.AuthorizerPort;
+import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,11 +134,20 @@ public final class Broker {
                 features::inForce,
                 ports.heapBytes(),
                 security.acls(),
+                pluginAuthorizer(),
                 new RequestDispatcher.Node(context.clusterId(), context.id()));
         NetworkGraph network = NetworkGraph.of(context, dispatcher, quorum, partitions, metrics);
         this.server = network.server();
         parts.add(network);
         relations.catalog().registerFixed(() -> offers(parts, Part::relations));
+    }
+
+    private @Nullable PluginAuthorizer pluginAuthorizer() {
+        Plugin<AuthorizerPort> plugin = ports.plugins().find(AuthorizerPort.class);
+        return plugin == null
+                ? null
+                : new PluginAuthorizer(
+                        plugin, ports.clock(), config.settings().getInt("moldau.plugin.decision.ttl.ms"));
     }
 
     private static <T> List<T> offers(List<Part> parts, Function<Part, List<T>> offer) {

@@ -2,6 +2,7 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.network.Request;
 import io.moldau.broker.network.RequestHandler;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
@@ -60,6 +61,12 @@ public interface ApiHandler<Q extends ApiMessage> {
     default boolean isPipelined() {
         return false;
     }
+
+    /**
+     * Asks the questions that {@link #handle} will ask, so that a plug-in has answered them by then. Runs only with a
+     * plug-in, several times, and changes nothing. For what it learns later, a handler uses {@link Access#decide}.
+     */
+    default void ask(Access access, Request request, Q message) {}
 
     /**
      * Answers one request, now or later, by completing {@code request} exactly once.

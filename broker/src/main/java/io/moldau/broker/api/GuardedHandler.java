@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.ApiMessage;
@@ -51,8 +52,15 @@ public abstract class GuardedHandler<Q extends ApiMessage> implements ApiHandler
         return guarded.failure(message, error);
     }
 
+    @Override
+    public final void ask(Access access, Request request, Q message) {
+        guarded.ask(access, request, message);
+    }
+
     /** Resumes a parked request: the wrapped handler answers, or refuses. Any thread. */
     protected final void resume(Request request, Q message) {
-        request.loop().run(() -> guarded.handle(request, message));
+        request.loop()
+                .run(() -> request.whenDecided(
+                        access -> ask(access, request, message), () -> guarded.handle(request, message)));
     }
 }

@@ -6,6 +6,7 @@ import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.AclFeed;
 import io.moldau.broker.security.acl.ApiPermissions;
+import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -49,6 +50,7 @@ public final class RequestDispatcher implements RequestHandler {
     private final long maxElements;
     private final ApiVersionsHandler apiVersions;
     private final @Nullable AclFeed acls;
+    private final @Nullable PluginAuthorizer plugin;
 
     /** A broker, as a client names the one that it expects at an address. */
     public record Node(String clusterId, int id) {}
@@ -65,7 +67,7 @@ public final class RequestDispatcher implements RequestHandler {
             Supplier<FinalizedFeatures> features,
             long heapBytes,
             @Nullable AclFeed acls) {
-        this(handlers, features, heapBytes, acls, null);
+        this(handlers, features, heapBytes, acls, null, null);
     }
 
     /**
@@ -74,7 +76,8 @@ public final class RequestDispatcher implements RequestHandler {
      * @param handlers at most one per API, none for ApiVersions; each API has a row in {@link ApiPermissions}
      * @param features the cluster's finalized features, which the response to ApiVersions carries; any thread
      * @param heapBytes the memory that the broker may use, which bounds the partitions that a request may name
-     * @param acls null without an authorizer
+     * @param acls null without an authorizer, and with a plug-in
+     * @param plugin the authorizer, if it is a plug-in
      * @param self this broker; a client that expects another is sent back to its bootstrap servers
      */
     public RequestDispatcher(
@@ -82,8 +85,10 @@ public final class RequestDispatcher implements RequestHandler {
             Supplier<FinalizedFeatures> features,
             long heapBytes,
             @Nullable AclFeed acls,
+            @Nullable PluginAuthorizer plugin,
             @Nullable Node self) {
         this.acls = acls;
+        this.plugin = plugin;
         this.maxElements = heapBytes / HEAP_PARTS / ELEMENT_BYTES;
         for (ApiHandler<?> handler : handlers) {
             Objects.requireNonNull(ApiPermissions.of(handler.api()));
@@ -100,18 +105,13 @@ public final class RequestDispatcher implements RequestHandler {
     @Override
     public void handle(Request request) {
         RequestHeader header = request.header();
-        request.authorizeWith(
-                acls == null
-                        ? Access.UNRESTRICTED
-                        : Access.of(
-                                acls.image(),
-                                request.identity().principal(),
-                                request.peer().getAddress(),
-                                header.apiKey()));
+        request.authorizeWith(accessOf(request));
         ApiHandler<?> handler = handlers.get(header.apiKey());
         int version = header.apiVersion();
         if (handler == null) {
             request.disconnect(header.apiKey().apiName() + " is not offered");
+        } else if (plugin != null && header.apiKey() != ApiKey.API_VERSIONS && !plugin.isReady(request.listener())) {
+            request.disconnect("the authorizer is not ready for this listener");
         } else if (version >= handler.lowestVersion() && version <= handler.highestVersion()) {
             dispatch(request, handler);
         } else if (header.apiKey() == ApiKey.API_VERSIONS) {
@@ -119,6 +119,19 @@ public final class RequestDispatcher implements RequestHandler {
         } else {
             request.disconnect(header.apiKey().apiName() + " version " + version + " is not offered");
         }
+    }
+
+    private Access accessOf(Request request) {
+        if (plugin != null) {
+            return plugin.accessOf(request.caller(), request.grants());
+        }
+        return acls == null
+                ? Access.UNRESTRICTED
+                : Access.of(
+                        acls.image(),
+                        request.identity().principal(),
+                        request.peer().getAddress(),
+                        request.header().apiKey());
     }
 
     @Override
@@ -148,16 +161,37 @@ public final class RequestDispatcher implements RequestHandler {
                     + " elements");
             return;
         }
-        if (request.quotas().mayBeExempt()
-                && BrokerRequests.includes(message, request.header().apiVersion())
-                && request.access().hasClusterAction()) {
-            request.quotas().exempt();
-        }
         if (!handler.keepsFrame()) {
             request.releaseFrame();
         }
         request.answerErrorsWith(error -> handler.failure(message, error));
-        if (acls != null) {
+        if (plugin == null) {
+            begin(request, handler, message);
+        } else {
+            request.whenDecided(
+                    access -> ask(access, request, handler, message), () -> begin(request, handler, message));
+        }
+    }
+
+    private static <Q extends ApiMessage> void ask(Access access, Request request, ApiHandler<Q> handler, Q message) {
+        if (ApiPermissions.of(handler.api()).allows(message, access)) {
+            handler.ask(access, request, message);
+        }
+    }
+
+    private static <Q extends ApiMessage> void begin(Request request, ApiHandler<Q> handler, Q message) {
+        int version = request.header().apiVersion();
+        if (request.access().hasFailed() && BrokerRequests.includes(message, version)) {
+            // A controller sends its decisions again after a lost connection, but not after a denial.
+            request.disconnect("the authorizer has failed");
+            return;
+        }
+        if (request.quotas().mayBeExempt()
+                && BrokerRequests.includes(message, version)
+                && request.access().hasClusterAction()) {
+            request.quotas().exempt();
+        }
+        if (request.access().isRestricted()) {
             ApiPermissions.of(handler.api()).check(message, request.access());
         }
         if (handler.api().needsBrokerListener() && !request.isOnBrokerListener()) {

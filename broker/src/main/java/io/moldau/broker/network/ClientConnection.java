@@ -2,6 +2,7 @@ package io.moldau.broker.network;
 
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.ConnectionThrottle;
+import io.moldau.broker.security.acl.Grants;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.runtime.Clock;
@@ -55,6 +56,8 @@ final class ClientConnection implements ConnectionHandler {
 
     private volatile boolean closed;
 
+    private @Nullable Grants grants;
+
     /** Whether the connection reads frames; false while a request waits for its turn. */
     private boolean reading = true;
 
@@ -103,6 +106,20 @@ final class ClientConnection implements ConnectionHandler {
 
     ClientDetails details() {
         return details;
+    }
+
+    Grants grants() {
+        if (grants == null) {
+            grants = new Grants();
+        }
+        return grants;
+    }
+
+    /** Lets the requests begin that have waited behind one that was undecided. */
+    void onDecided() {
+        if (unanswered.isHolding()) {
+            resume();
+        }
     }
 
     long nowNs() {

@@ -4,6 +4,8 @@ import io.moldau.broker.network.DeprecatedRequests.Software;
 import io.moldau.broker.quota.ConnectionThrottle;
 import io.moldau.broker.quota.RequestQuotas;
 import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.AuthorizerPort;
+import io.moldau.broker.security.acl.Grants;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -20,6 +22,7 @@ import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +68,7 @@ public final class Request {
     private @Nullable String variant;
 
     private @Nullable Access access;
+    private boolean isUndecided;
     private @Nullable ByteBuf frame;
     private @Nullable Outcome outcome;
     private @Nullable Runnable whenAbandoned;
@@ -148,6 +152,53 @@ public final class Request {
     /** Sets {@link #access}; on the connection's loop. */
     public void authorizeWith(Access granted) {
         access = granted;
+    }
+
+    /** This request as a plug-in sees it; on the connection's loop. */
+    public AuthorizerPort.Caller caller() {
+        Software software = software();
+        return new AuthorizerPort.Caller(
+                identity(),
+                peer(),
+                listener(),
+                securityProtocol(),
+                isOnBrokerListener(),
+                header,
+                software.name(),
+                software.version());
+    }
+
+    /** What a plug-in has lately allowed on this connection; on its loop. */
+    public Grants grants() {
+        return connection.grants();
+    }
+
+    /** {@link Access#decide} on the connection's loop; any thread. */
+    public <T> void decide(Function<Access, T> decisions, Consumer<T> then) {
+        loop.run(() -> access().decide(loop, decisions, then));
+    }
+
+    /** Completes the request with a response that depends on permissions: see {@link #decide}. */
+    public void respondWith(Function<Access, ApiMessage> response) {
+        decide(response, this::respond);
+    }
+
+    /** {@link Access#whenDecided} before a handler begins; later requests wait, even pipelined ones. On {@link #loop}. */
+    public void whenDecided(Consumer<Access> questions, Runnable then) {
+        isUndecided = true;
+        access().whenDecided(loop, questions, () -> {
+            isUndecided = false;
+            try {
+                then.run();
+            } finally {
+                connection.onDecided();
+            }
+        });
+    }
+
+    /** Whether this request waits for a plug-in, so that a later one would overtake it. */
+    boolean isUndecided() {
+        return isUndecided && outcome == null;
     }
 
     /** Notes what the client says about its software; on the connection's loop. */

@@ -56,8 +56,12 @@ final class RequestOrder {
         return !queued.isEmpty();
     }
 
-    /** Whether a queued request has a frame that {@link RequestMemory} counts as large. */
+    /** Whether a queued or undecided request has a frame that {@link RequestMemory} counts as large. */
     boolean isHoldingLarge() {
+        Request last = begun.peekLast();
+        if (last != null && last.isUndecided() && last.frameBytes() > RequestMemory.SMALL_FRAME_BYTES) {
+            return true;
+        }
         for (Request request : queued) {
             if (request.frameBytes() > RequestMemory.SMALL_FRAME_BYTES) {
                 return true;
@@ -87,7 +91,8 @@ final class RequestOrder {
         while (!queued.isEmpty() && !throttle.isMuted()) {
             Request next = queued.element();
             boolean pipelined = handler.isPipelined(next.header().apiKey());
-            if (!begun.isEmpty() && !(pipelined && pipelining)) {
+            if (!begun.isEmpty()
+                    && !(pipelined && pipelining && !begun.getLast().isUndecided())) {
                 break;
             }
             pipelining = pipelined;

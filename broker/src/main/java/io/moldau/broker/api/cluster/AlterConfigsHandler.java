@@ -38,6 +38,11 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
     }
 
     @Override
+    public void ask(Access access, Request request, AlterConfigsRequest message) {
+        message.resources().forEach(each -> ConfigChanges.denial(access, resource(each)));
+    }
+
+    @Override
     public void handle(Request request, AlterConfigsRequest message) {
         answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
     }

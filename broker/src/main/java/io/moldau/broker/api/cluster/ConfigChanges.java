@@ -118,11 +118,7 @@ public final class ConfigChanges {
                 (each, done) -> {
                     ConfigResource resource = resourceOf.apply(each);
                     Consumer<Optional<ApiException>> answer = refusal -> done.accept(result.apply(each, refusal));
-                    Optional<ApiException> denial = resource.denial(
-                            access,
-                            Permission.ALTER_TOPIC_CONFIGS,
-                            Permission.ALTER_GROUP_CONFIGS,
-                            Permission.ALTER_CLUSTER_CONFIGS);
+                    Optional<ApiException> denial = denial(access, resource);
                     if (denial.isPresent()) {
                         answer.accept(denial);
                     } else if (duplicates.contains(resource)) {
@@ -310,5 +306,14 @@ public final class ConfigChanges {
                                 ErrorCode.UNKNOWN_SERVER_ERROR, "the settings could not be stored: " + outcome)));
                     }
                 });
+    }
+
+    /** The error for a client that may not change the settings of a resource. */
+    static Optional<ApiException> denial(Access access, ConfigResource resource) {
+        return resource.denial(
+                access,
+                Permission.ALTER_TOPIC_CONFIGS,
+                Permission.ALTER_GROUP_CONFIGS,
+                Permission.ALTER_CLUSTER_CONFIGS);
     }
 }

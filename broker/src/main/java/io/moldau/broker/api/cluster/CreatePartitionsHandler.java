@@ -45,6 +45,11 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
     }
 
     @Override
+    public void ask(Access access, Request request, CreatePartitionsRequest message) {
+        access.ask(Permission.ALTER_TOPIC, message.topics(), CreatePartitionsTopic::name);
+    }
+
+    @Override
     public void handle(Request request, CreatePartitionsRequest message) {
         answer(request.access(), request.quotas(), message, request::respond);
     }

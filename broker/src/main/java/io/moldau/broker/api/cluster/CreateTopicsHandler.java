@@ -69,6 +69,14 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     }
 
     @Override
+    public void ask(Access access, Request request, CreateTopicsRequest message) {
+        if (!access.allowsQuietly(Permission.CREATE_IN_CLUSTER)) {
+            access.ask(Permission.CREATE_TOPIC, message.topics(), CreatableTopic::name);
+        }
+        message.topics().forEach(topic -> access.allowsQuietly(Permission.DESCRIBE_TOPIC_CONFIGS, topic.name()));
+    }
+
+    @Override
     public void handle(Request request, CreateTopicsRequest message) {
         answer(request.identity().principal(), request.access(), request.quotas(), message, request::respond);
     }

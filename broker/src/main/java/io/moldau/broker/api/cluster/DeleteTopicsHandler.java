@@ -62,6 +62,12 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
     }
 
     @Override
+    public void ask(Access access, Request request, DeleteTopicsRequest message) {
+        int version = request.header().apiVersion();
+        targets(access, requested(message, version), version);
+    }
+
+    @Override
     public void handle(Request request, DeleteTopicsRequest message) {
         answer(request.access(), request.quotas(), message, request.header().apiVersion(), request::respond);
     }
@@ -73,12 +79,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             DeleteTopicsRequest message,
             int version,
             Consumer<DeleteTopicsResponse> respond) {
-        List<DeleteTopicState> requested = version >= DeleteTopicsRequest.TOPICS_SINCE
-                ? message.topics()
-                : message.topicNames().stream()
-                        .map(name -> DeleteTopicState.builder().name(name).build())
-                        .toList();
-        List<Target> targets = targets(access, requested, version);
+        List<Target> targets = targets(access, requested(message, version), version);
         List<Target> wanted = targets.stream()
                 .filter(target -> target.error == ErrorCode.NONE)
                 .toList();
@@ -102,6 +103,14 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                     }
                     new Completion(targets, respond).await(message.timeoutMs());
                 });
+    }
+
+    private static List<DeleteTopicState> requested(DeleteTopicsRequest message, int version) {
+        return version >= DeleteTopicsRequest.TOPICS_SINCE
+                ? message.topics()
+                : message.topicNames().stream()
+                        .map(name -> DeleteTopicState.builder().name(name).build())
+                        .toList();
     }
 
     private List<Target> targets(Access access, List<DeleteTopicState> requested, int version) {

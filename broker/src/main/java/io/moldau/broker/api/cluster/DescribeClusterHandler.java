@@ -39,7 +39,7 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
 
     @Override
     public void handle(Request request, DescribeClusterRequest message) {
-        request.respond(answer(request.access(), message, request.listener()));
+        request.respondWith(access -> answer(access, message, request.listener()));
     }
 
     DescribeClusterResponse answer(Access access, DescribeClusterRequest message, String listener) {

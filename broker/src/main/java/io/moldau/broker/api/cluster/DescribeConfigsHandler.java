@@ -70,7 +70,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
 
     @Override
     public void handle(Request request, DescribeConfigsRequest message) {
-        request.respond(answer(request.access(), message, request.header().apiVersion()));
+        request.respondWith(access -> answer(access, message, request.header().apiVersion()));
     }
 
     DescribeConfigsResponse answer(Access access, DescribeConfigsRequest message, int version) {

@@ -52,15 +52,19 @@ public final class DescribeTopicPartitionsHandler implements ApiHandler<Describe
 
     @Override
     public void handle(Request request, DescribeTopicPartitionsRequest message) {
+        request.respondWith(access -> answer(access, message, request.listener()));
+    }
+
+    private DescribeTopicPartitionsResponse answer(
+            Access access, DescribeTopicPartitionsRequest message, String listener) {
         MetadataImage image = metadata.image();
-        Access access = request.access();
         Set<String> named = message.topics().stream().map(TopicRequest::name).collect(Collectors.toSet());
         Cursor start = start(message, named);
         List<String> names = from(start, named.isEmpty() ? image.topics().keySet() : named);
         Set<String> denied =
                 access.denied(Permission.DESCRIBE_TOPIC, named.isEmpty() ? List.of() : names, name -> name);
-        TopicDescriber describer = new TopicDescriber(
-                image, request.listener(), ApiKey.METADATA.highestVersion(), name -> Access.NOT_REQUESTED);
+        TopicDescriber describer =
+                new TopicDescriber(image, listener, ApiKey.METADATA.highestVersion(), name -> Access.NOT_REQUESTED);
 
         List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
         int room = Math.max(1, Math.min(maxPartitions, message.responsePartitionLimit()));
@@ -99,7 +103,7 @@ public final class DescribeTopicPartitionsHandler implements ApiHandler<Describe
         names.stream()
                 .filter(denied::contains)
                 .forEach(name -> topics.add(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED)));
-        request.respond(new DescribeTopicPartitionsResponse(0, topics, next));
+        return new DescribeTopicPartitionsResponse(0, topics, next);
     }
 
     private static Cursor start(DescribeTopicPartitionsRequest message, Set<String> named) {

@@ -40,6 +40,11 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
     }
 
     @Override
+    public void ask(Access access, Request request, IncrementalAlterConfigsRequest message) {
+        message.resources().forEach(each -> ConfigChanges.denial(access, resource(each)));
+    }
+
+    @Override
     public void handle(Request request, IncrementalAlterConfigsRequest message) {
         answer(request.identity().principal(), request.access(), request::requireAwaited, message, request::respond);
     }

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import java.util.function.Predicate;
 import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.topics.InternalTopics;
@@ -28,6 +27,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers Metadata: the live brokers, the topics and their leaders; may create an unknown topic. */
@@ -53,19 +54,40 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
 
     @Override
     public void handle(Request request, MetadataRequest message) {
-        request.respond(answer(
-                request.identity().principal(), request.access(), request.quotas(), message, request.header().apiVersion(), request.listener()));
+        int version = request.header().apiVersion();
+        Predicate<String> create = name -> autoCreation.request(request.identity().principal(), name, request.quotas());
+        // A pass for a plug-in creates nothing, and the response shows the image that it has asked about.
+        Function<Access, MetadataImage> pass = access -> {
+            MetadataImage image = metadata.image();
+            if (access.isAsking()) {
+                answer(image, access, name -> false, message, version, request.listener());
+            }
+            return image;
+        };
+        request.decide(
+                pass,
+                image ->
+                        request.respond(answer(image, request.access(), create, message, version, request.listener())));
     }
 
     /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
     MetadataResponse answer(
-            Principal client, Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
-        MetadataImage image = metadata.image();
+Principal client, Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
+        return answer(metadata.image(), access, name -> autoCreation.request(client, name, quotas), message, version, listener);
+    }
+
+    private MetadataResponse answer(
+            MetadataImage image,
+            Access access,
+            Predicate<String> create,
+            MetadataRequest message,
+            int version,
+            String listener) {
         return MetadataResponse.builder()
                 .brokers(brokers(image, listener))
                 .clusterId(clusterId)
                 .controllerId(image.controllerId())
-                .topics(topics(image, message, version, listener, access, name -> autoCreation.request(client, name, quotas)))
+                .topics(topics(image, message, version, listener, access, create))
                 .clusterAuthorizedOperations(
                         message.includeClusterAuthorizedOperations()
                                 ? access.clusterOperations()

@@ -13,6 +13,7 @@ import io.moldau.broker.partition.Reader;
 import io.moldau.broker.partition.TopicMetric;
 import io.moldau.broker.quota.ReplicationQuota;
 import io.moldau.broker.quota.RequestQuotas;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.NetworkConfig;
 import io.moldau.protocol.api.ApiKey;
@@ -27,6 +28,7 @@ import io.moldau.protocol.record.MemoryRecords;
 import io.moldau.protocol.record.Records;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.wire.Uuid;
 import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.HashMap;
@@ -92,6 +94,13 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     }
 
     @Override
+    public void ask(Access access, Request request, FetchRequest body) {
+        if (BrokerRequests.replicaId(body) > CONSUMER) {
+            access.allows(Permission.CLUSTER_ACTION);
+        }
+    }
+
+    @Override
     public void handle(Request request, FetchRequest body) {
         ErrorCode refusal = refusal(request, body);
         if (refusal != ErrorCode.NONE) {
@@ -110,7 +119,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             if (quotaBytes == 0) {
                 request.respond(throttled(owner, request, body));
             } else {
-                serve(owner, request, body, quotaBytes);
+                request.access()
+                        .decide(
+                                request.on(owner.loop()),
+                                access -> askForTopics(access, owner, request, body),
+                                names -> serve(owner, request, body, quotaBytes, names));
             }
         });
     }
@@ -193,7 +206,32 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 : FetchResponses.failed(error);
     }
 
-    private void serve(FetchSessionCache.Owner owner, Request request, FetchRequest body, int quotaBytes) {
+    /** Lets a plug-in decide before the session changes, and returns the names of the topics by which it has decided. */
+    private Map<Uuid, String> askForTopics(
+            Access access, FetchSessionCache.Owner owner, Request request, FetchRequest body) {
+        Map<Uuid, String> names = cluster.get().topicNames();
+        if (access.isAsking() && BrokerRequests.replicaId(body) <= CONSUMER) {
+            for (FetchTarget.Key key : FetchPlan.toAuthorize(
+                    owner.sessions(),
+                    request.header().apiVersion(),
+                    request.identity().principal(),
+                    access,
+                    body)) {
+                String topic = key.usesId() ? names.get(key.topicId()) : key.topic();
+                if (topic != null) {
+                    access.allows(Permission.READ_TOPIC, topic);
+                }
+            }
+        }
+        return names;
+    }
+
+    private void serve(
+            FetchSessionCache.Owner owner,
+            Request request,
+            FetchRequest body,
+            int quotaBytes,
+            Map<Uuid, String> topicNames) {
         int version = request.header().apiVersion();
         Reader reader = reader(body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
@@ -223,7 +261,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                         respond(request, body, session, plan.onlyChanged(), results, Map.of());
                     }
                 });
-        operation.start(partitions, cluster.get().topicNames()::get, request.access());
+        operation.start(partitions, topicNames::get, request.access());
         request.loop().run(() -> {
             request.parked();
             request.onAbandoned(() -> owner.loop().run(() -> {

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.fetch;
 
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.FetchSessionEpoch;
 import io.moldau.protocol.message.FetchRequest;
@@ -9,8 +10,10 @@ import io.moldau.protocol.message.FetchRequest.ForgottenTopic;
 import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,23 @@ record FetchPlan(ErrorCode error, @Nullable FetchSession session, boolean onlyCh
         return sessions.advance(session, named, forgotten(body, usesTopicIds))
                 ? new FetchPlan(ErrorCode.NONE, session, true)
                 : failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    /** The partitions on which a consumer's fetch will need a permission; changes no session. On the sessions' loop. */
+    static Set<FetchTarget.Key> toAuthorize(
+            FetchSessionCacheShard sessions, int version, Principal client, Access access, FetchRequest body) {
+        boolean usesTopicIds = version >= FetchTopic.TOPIC_ID_SINCE;
+        Set<FetchTarget.Key> keys = new LinkedHashSet<>();
+        FetchSession session = sessions.find(body.sessionId());
+        if (session != null
+                && session.owner().equals(client)
+                && session.nextEpoch() == body.sessionEpoch()
+                && !session.isBusy()) {
+            session.toAuthorize(access).forEach(target -> keys.add(target.key()));
+            forgotten(body, usesTopicIds).forEach(keys::remove);
+        }
+        targets(body, usesTopicIds).forEach(target -> keys.add(target.key()));
+        return keys;
     }
 
     private static FetchPlan failed(ErrorCode error) {

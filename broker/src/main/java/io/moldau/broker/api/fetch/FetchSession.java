@@ -188,6 +188,11 @@ final class FetchSession {
         return shardFetches;
     }
 
+    /** The targets that {@link #begin} would authorise with this access. */
+    Collection<FetchTarget> toAuthorize(Access access) {
+        return access.decidesLike(authorized) ? unsettled : targets.values();
+    }
+
     private ShardFetch fetchOf(PartitionShard shard, Loop sessionLoop) {
         for (ShardFetch shardFetch : shardFetches) {
             if (shardFetch.shard() == shard) {

@@ -44,6 +44,12 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
     }
 
     @Override
+    public void ask(Access access, Request request, ConsumerGroupDescribeRequest message) {
+        consumers.requireOn();
+        access.ask(Permission.DESCRIBE_GROUP, message.groupIds(), group -> group);
+    }
+
+    @Override
     public void handle(Request request, ConsumerGroupDescribeRequest message) {
         consumers.requireOn();
         Access access = request.access();
@@ -52,9 +58,9 @@ public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGr
                 // A group named twice is described once: its description may be a thousand times as long as its name.
                 message.groupIds().stream().distinct().toList(),
                 (group, answer) -> describe(access, group, answer),
-                groups -> request.respond(ConsumerGroupDescribeResponse.builder()
+                groups -> request.respondWith(decided -> ConsumerGroupDescribeResponse.builder()
                         .groups(groups.stream()
-                                .map(group -> visible(access, group, message.includeAuthorizedOperations()))
+                                .map(group -> visible(decided, group, message.includeAuthorizedOperations()))
                                 .toList())
                         .build()));
     }

@@ -13,8 +13,10 @@ import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.ApiMessage;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Passes the heartbeats of members with {@code group.protocol=consumer} to their coordinator (KIP-848). While the
@@ -40,9 +42,8 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
     }
 
     @Override
-    public void handle(Request request, ConsumerGroupHeartbeatRequest message) {
+    public void ask(Access access, Request request, ConsumerGroupHeartbeatRequest message) {
         consumers.requireOn();
-        Access access = request.access();
         access.require(Permission.READ_GROUP, message.groupId());
         List<String> topics = message.subscribedTopicNames();
         if (topics != null
@@ -50,6 +51,12 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
                         .isEmpty()) {
             throw new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
+    }
+
+    @Override
+    public void handle(Request request, ConsumerGroupHeartbeatRequest message) {
+        Access access = request.access();
+        ask(access, request, message);
         HeartbeatCall call =
                 new HeartbeatCall(message, new Client(GroupCalls.caller(request), access, request.connectionEnded()));
         call.check(consumers.settings().apply(message.groupId()));
@@ -61,8 +68,13 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
 
     private record Client(GroupCaller caller, Access access, BooleanSupplier connectionEnded) implements MemberClient {
         @Override
-        public boolean mayDescribe(String topic) {
-            return access.allowsQuietly(Permission.DESCRIBE_TOPIC, topic);
+        public void describable(List<String> topics, Loop loop, Consumer<List<String>> then) {
+            access.decide(
+                    loop,
+                    decided -> topics.stream()
+                            .filter(topic -> decided.allowsQuietly(Permission.DESCRIBE_TOPIC, topic))
+                            .toList(),
+                    then);
         }
 
         @Override

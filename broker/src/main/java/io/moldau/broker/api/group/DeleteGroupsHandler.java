@@ -28,6 +28,11 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
     }
 
     @Override
+    public void ask(Access access, Request request, DeleteGroupsRequest message) {
+        access.ask(Permission.DELETE_GROUP, message.groupsNames(), group -> group);
+    }
+
+    @Override
     public void handle(Request request, DeleteGroupsRequest message) {
         List<String> groups = message.groupsNames().stream().distinct().toList();
         Gather.<String, DeletableGroupResult>each(

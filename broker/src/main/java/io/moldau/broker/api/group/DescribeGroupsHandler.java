@@ -31,12 +31,14 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
     }
 
     @Override
+    public void ask(Access access, Request request, DescribeGroupsRequest message) {
+        access.ask(Permission.DESCRIBE_GROUP, message.groups(), group -> group);
+    }
+
+    @Override
     public void handle(Request request, DescribeGroupsRequest message) {
         Access access = request.access();
-        ToIntFunction<DescribedGroup> operations =
-                group -> message.includeAuthorizedOperations() && group.errorCode() == ErrorCode.NONE.code()
-                        ? access.operations(ResourceType.GROUP, group.groupId())
-                        : Access.NOT_REQUESTED;
+
         Gather.<String, DescribedGroup>each(
                 request.loop(),
                 // A group named twice is described once: its description may be a thousand times as long as its name.
@@ -45,7 +47,8 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                         access,
                         group,
                         found -> answer.accept(inVersion(found, request.header().apiVersion()))),
-                groups -> request.respond(response(groups, operations)));
+                groups -> request.respondWith(
+                        decided -> response(decided, groups, message.includeAuthorizedOperations())));
     }
 
     private void describe(Access access, String groupId, Consumer<DescribedGroup> answer) {
@@ -73,8 +76,10 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
                 .build();
     }
 
-    private static DescribeGroupsResponse response(
-            List<DescribedGroup> groups, ToIntFunction<DescribedGroup> operations) {
+    private static DescribeGroupsResponse response(Access access, List<DescribedGroup> groups, boolean withOperations) {
+        ToIntFunction<DescribedGroup> operations = group -> withOperations && group.errorCode() == ErrorCode.NONE.code()
+                ? access.operations(ResourceType.GROUP, group.groupId())
+                : Access.NOT_REQUESTED;
         return DescribeGroupsResponse.builder()
                 .groups(groups.stream()
                         .map(group -> with(group, operations.applyAsInt(group)))

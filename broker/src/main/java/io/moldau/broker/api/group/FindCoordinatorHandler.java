@@ -55,7 +55,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
 
     @Override
     public void handle(Request request, FindCoordinatorRequest message) {
-        request.respond(answer(request.access(), message, request.header().apiVersion(), request.listener()));
+        request.respondWith(access -> answer(access, message, request.header().apiVersion(), request.listener()));
     }
 
     FindCoordinatorResponse answer(Access access, FindCoordinatorRequest message, int version, String listener) {

@@ -37,7 +37,7 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequest> {
         coordinators.<List<ListedGroup>>queryAll(
                 request.loop(),
                 (shard, answer) -> answer.accept(shard.list(message.statesFilter(), message.typesFilter())),
-                (lists, anyLoading) -> request.respond(response(request.access(), lists, anyLoading)));
+                (lists, anyLoading) -> request.respondWith(access -> response(access, lists, anyLoading)));
     }
 
     private static ListGroupsResponse response(Access access, List<List<ListedGroup>> lists, boolean anyLoading) {

@@ -48,6 +48,11 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     }
 
     @Override
+    public void ask(Access access, Request request, OffsetCommitRequest message) {
+        ask(access, message, request.header().apiVersion() >= OffsetCommitRequestTopic.TOPIC_ID_SINCE);
+    }
+
+    @Override
     public void handle(Request request, OffsetCommitRequest message) {
         if (request.header().apiVersion() == ZOOKEEPER_VERSION) {
             commitToStore(request, message);
@@ -90,6 +95,17 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     @FunctionalInterface
     interface Commit {
         void run(GroupShard shard, OffsetCommitRequest request, Consumer<OffsetCommitResponse> answer);
+    }
+
+    /** Asks what {@link #commit} asks. */
+    void ask(Access access, OffsetCommitRequest message, boolean byId) {
+        MetadataImage known = image.get();
+        for (OffsetCommitRequestTopic topic : message.topics()) {
+            String name = byId ? known.nameOf(topic.topicId()) : topic.name();
+            if (!byId || !name.isEmpty()) {
+                access.allows(Permission.READ_TOPIC, name);
+            }
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -38,6 +39,11 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
     @Override
     public ApiKey api() {
         return ApiKey.OFFSET_DELETE;
+    }
+
+    @Override
+    public void ask(Access access, Request request, OffsetDeleteRequest message) {
+        access.ask(Permission.READ_TOPIC, message.topics(), OffsetDeleteRequestTopic::name);
     }
 
     @Override

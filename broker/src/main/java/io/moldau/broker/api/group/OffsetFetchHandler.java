@@ -57,17 +57,24 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     @Override
+    public void ask(Access access, Request request, OffsetFetchRequest message) {
+        int version = request.header().apiVersion();
+        if (version >= OffsetFetchRequest.GROUPS_SINCE) {
+            access.ask(Permission.DESCRIBE_GROUP, message.groups(), OffsetFetchRequestGroup::groupId);
+        } else if (access.allows(Permission.DESCRIBE_GROUP, message.groupId()) && version == ZOOKEEPER_VERSION) {
+            access.ask(
+                    Permission.DESCRIBE_TOPIC, Objects.requireNonNull(message.topics()), OffsetFetchRequestTopic::name);
+        }
+    }
+
+    @Override
     public void handle(Request request, OffsetFetchRequest message) {
         int version = request.header().apiVersion();
         if (version == ZOOKEEPER_VERSION) {
             fetchFromStore(request, asGroup(message));
         } else if (version < OffsetFetchRequest.GROUPS_SINCE) {
             OffsetFetchRequestGroup only = asGroup(message);
-            fetch(
-                    request.access(),
-                    only,
-                    message.requireStable(),
-                    group -> request.respond(single(only, group, version)));
+            fetch(request, only, message.requireStable(), group -> request.respond(single(only, group, version)));
         } else {
             Set<String> seen = new HashSet<>();
             Gather.<OffsetFetchRequestGroup, OffsetFetchResponseGroup>each(
@@ -77,9 +84,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                         if (!seen.add(requested.groupId())) {
                             answer.accept(failed(requested, ErrorCode.INVALID_REQUEST));
                         } else if (version < OffsetFetchRequestTopics.TOPIC_ID_SINCE) {
-                            fetch(request.access(), requested, message.requireStable(), answer);
+                            fetch(request, requested, message.requireStable(), answer);
                         } else {
-                            fetchById(request.access(), requested, message.requireStable(), answer);
+                            fetchById(request, requested, message.requireStable(), answer);
                         }
                     },
                     groups -> request.respond(
@@ -119,7 +126,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
 
     /** The coordinator knows only the names of topics. A topic that has no id any more is left out. */
     private void fetchById(
-            Access access,
+            Request request,
             OffsetFetchRequestGroup requested,
             boolean requireStable,
             Consumer<OffsetFetchResponseGroup> answer) {
@@ -149,7 +156,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
                 requested.memberId(),
                 requested.memberEpoch(),
                 requested.topics() == null ? null : resolved);
-        fetch(access, byName, requireStable, found -> {
+        fetch(request, byName, requireStable, found -> {
             List<OffsetFetchResponseTopics> topics = new ArrayList<>();
             for (OffsetFetchResponseTopics topic : found.topics()) {
                 TopicMetadata named = known.topic(topic.name());
@@ -165,16 +172,17 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
     }
 
     private void fetch(
-            Access access,
+            Request request,
             OffsetFetchRequestGroup requested,
             boolean requireStable,
             Consumer<OffsetFetchResponseGroup> answer) {
+        Consumer<OffsetFetchResponseGroup> filter =
+                found -> request.decide(access -> visible(access, requested, found), answer);
         calls.callIfAllowed(
-                access,
+                request.access(),
                 Permission.DESCRIBE_GROUP,
                 requested.groupId(),
-                shard -> shard.fetchOffsets(
-                        requested, requireStable, found -> answer.accept(visible(access, requested, found))),
+                shard -> shard.fetchOffsets(requested, requireStable, filter),
                 error -> answer.accept(failed(requested, error)));
     }
 

@@ -7,6 +7,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -63,6 +64,12 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
     }
 
     @Override
+    public void ask(Access access, Request request, TxnOffsetCommitRequest message) {
+        commits.ask(
+                access, plain(message), request.header().apiVersion() >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE);
+    }
+
+    @Override
     public void handle(Request request, TxnOffsetCommitRequest message) {
         int version = request.header().apiVersion();
         TopicPartition log = lookup.partitionOf(message.groupId());
@@ -92,12 +99,17 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
 
     private void commit(Request request, TxnOffsetCommitRequest message, int version) {
         var producer = new TransactionalProducer(message.producerId(), message.producerEpoch());
-        commits.commit(
-                request.access(),
-                plain(message),
-                version >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE,
-                (shard, offsets, answer) -> shard.commitOffsets(offsets, version, producer, answer),
-                answer -> request.respond(response(answer, version)));
+        try {
+            commits.commit(
+                    request.access(),
+                    plain(message),
+                    version >= TxnOffsetCommitRequestTopic.TOPIC_ID_SINCE,
+                    (shard, offsets, answer) -> shard.commitOffsets(offsets, version, producer, answer),
+                    answer -> request.respond(response(answer, version)));
+        } catch (ApiException e) {
+            // A topic has become known since a plug-in was asked.
+            request.respond(refused(message, e.error()));
+        }
     }
 
     private static TxnOffsetCommitResponse refused(TxnOffsetCommitRequest message, ErrorCode error) {

@@ -9,6 +9,8 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionCheck;
+import io.moldau.broker.security.acl.Access;
+import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -70,6 +72,25 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     @Override
     public boolean isPipelined() {
         return true;
+    }
+
+    @Override
+    public void ask(Access access, Request request, ProduceRequest body) {
+        boolean isTransactional = body.topicData().stream()
+                .flatMap(topic -> topic.partitionData().stream())
+                .anyMatch(partition -> partition.records() instanceof MemoryRecords records
+                        && ProduceRules.isTransactional(records.buffer()));
+        String id = body.transactionalId();
+        if (isTransactional && (id == null || !access.allows(Permission.WRITE_TRANSACTIONAL_ID, id))) {
+            return;
+        }
+        boolean byId = request.header().apiVersion() >= TopicProduceData.TOPIC_ID_SINCE;
+        for (TopicProduceData topic : body.topicData()) {
+            String name = byId ? cluster.get().nameOf(topic.topicId()) : topic.name();
+            if (!byId || !name.isEmpty()) {
+                access.ask(Permission.WRITE_TOPIC, topic.partitionData(), partition -> name);
+            }
+        }
     }
 
     @Override

@@ -67,7 +67,7 @@ record ProduceRules(
     }
 
     /** The header of each batch decides, not whether the request has a transactional id (CVE-2018-17196). */
-    private static boolean isTransactional(ByteBuf batch) {
+    static boolean isTransactional(ByteBuf batch) {
         return (attributes(batch) & RecordBatch.TRANSACTIONAL_BIT) != 0;
     }
 

@@ -6,6 +6,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.DeletionReply;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -33,6 +34,11 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     @Override
     public ApiKey api() {
         return ApiKey.DELETE_RECORDS;
+    }
+
+    @Override
+    public void ask(Access access, Request request, DeleteRecordsRequest body) {
+        access.ask(Permission.DELETE_TOPIC, body.topics(), DeleteRecordsTopic::name);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
@@ -34,6 +35,11 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_PRODUCERS;
+    }
+
+    @Override
+    public void ask(Access access, Request request, DescribeProducersRequest body) {
+        access.ask(Permission.READ_TOPIC, body.topics(), TopicRequest::name);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.SegmentRetention;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -37,6 +38,11 @@ public final class DescribeRetentionHandler implements ApiHandler<DescribeRetent
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_RETENTION;
+    }
+
+    @Override
+    public void ask(Access access, Request request, DescribeRetentionRequest body) {
+        access.ask(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Reader;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -72,6 +73,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     }
 
     @Override
+    public void ask(Access access, Request request, ListOffsetsRequest body) {
+        denied(access, body);
+    }
+
+    @Override
     public void handle(Request request, ListOffsetsRequest body) {
         Reader reader = reader(body);
         List<TopicPartition> ids = body.topics().stream()
@@ -92,12 +98,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                                 request.header().apiVersion())));
             }
         }
-        // Kafka requires Describe of followers too: there, a follower with only ClusterAction never recovers from an
-        // out-of-range offset.
-        boolean isFollower = body.replicaId() >= 0 && request.access().allowsQuietly(Permission.CLUSTER_ACTION);
-        Set<String> denied = isFollower
-                ? Set.of()
-                : request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
+        Set<String> denied = denied(request.access(), body);
         var queries = new PartitionCalls<Query, ListOffsetsPartitionResponse>(
                 denied, ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
         Consumer<List<ListOffsetsPartitionResponse>> respond = answers -> request.respond(response(body, answers));
@@ -190,5 +191,12 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
                         answers,
                         (topic, own) -> new ListOffsetsTopicResponse(topic.name(), own)))
                 .build();
+    }
+
+    /** Kafka requires Describe of followers too: there, one with only ClusterAction never recovers from an out-of-range offset. */
+    private static Set<String> denied(Access access, ListOffsetsRequest body) {
+        return body.replicaId() >= 0 && access.allowsQuietly(Permission.CLUSTER_ACTION)
+                ? Set.of()
+                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), ListOffsetsTopic::name);
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.broker.api.records.PartitionCalls.Call;
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
@@ -36,6 +37,11 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
     }
 
     @Override
+    public void ask(Access access, Request request, OffsetForLeaderEpochRequest body) {
+        denied(access, body);
+    }
+
+    @Override
     public void handle(Request request, OffsetForLeaderEpochRequest body) {
         List<Call<OffsetForLeaderPartition>> calls = new ArrayList<>();
         for (OffsetForLeaderTopic topic : body.topics()) {
@@ -43,9 +49,7 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
                 calls.add(new Call<>(new TopicPartition(topic.topic(), partition.partition()), partition));
             }
         }
-        Set<String> denied = request.access().allowsQuietly(Permission.CLUSTER_ACTION)
-                ? Set.of()
-                : request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), OffsetForLeaderTopic::topic);
+        Set<String> denied = denied(request.access(), body);
         new PartitionCalls<OffsetForLeaderPartition, EpochEndOffset>(
                         denied,
                         (partition, requested) -> {
@@ -73,5 +77,11 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
                         ends,
                         (topic, own) -> new OffsetForLeaderTopicResult(topic.topic(), own)))
                 .build();
+    }
+
+    private static Set<String> denied(Access access, OffsetForLeaderEpochRequest body) {
+        return access.allowsQuietly(Permission.CLUSTER_ACTION)
+                ? Set.of()
+                : access.denied(Permission.DESCRIBE_TOPIC, body.topics(), OffsetForLeaderTopic::topic);
     }
 }

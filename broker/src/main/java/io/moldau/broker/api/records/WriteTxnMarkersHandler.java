@@ -7,6 +7,7 @@ import io.moldau.broker.network.Request;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.TransactionMarker;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -22,7 +23,6 @@ import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerResul
 import io.moldau.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerTopicResult;
 import io.moldau.protocol.record.ControlRecord;
 import io.moldau.protocol.runtime.Gather;
-import io.moldau.protocol.security.acl.ResourcePattern;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -53,10 +53,14 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     }
 
     @Override
+    public void ask(Access access, Request request, WriteTxnMarkersRequest body) {
+        isAllowed(access);
+    }
+
+    @Override
     public void handle(Request request, WriteTxnMarkersRequest body) {
-        // Administrators abort hanging transactions this way (KIP-1037).
-        if (!request.access().allowsQuietly(Permission.ALTER_CLUSTER)) {
-            request.access().require(Permission.CLUSTER_ACTION, ResourcePattern.CLUSTER_NAME);
+        if (!isAllowed(request.access())) {
+            throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         }
         List<TopicPartition> ids = new ArrayList<>();
         List<TransactionMarker> ends = new ArrayList<>();
@@ -138,5 +142,10 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
     @Override
     public ApiMessage failure(WriteTxnMarkersRequest message, ApiException error) {
         return response(message, Stream.generate(error::error).iterator());
+    }
+
+    /** Administrators abort hanging transactions this way (KIP-1037). */
+    private static boolean isAllowed(Access access) {
+        return access.allowsQuietly(Permission.ALTER_CLUSTER) || access.allows(Permission.CLUSTER_ACTION);
     }
 }

@@ -6,6 +6,7 @@ import io.moldau.broker.inspect.rules.Rules;
 import io.moldau.broker.inspect.rules.datalog.Declaration;
 import io.moldau.broker.inspect.rules.datalog.Derived;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
@@ -27,6 +28,11 @@ public record DescribeRulesHandler(Rules rules) implements ApiHandler<DescribeRu
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_RULES;
+    }
+
+    @Override
+    public void ask(Access access, Request request, DescribeRulesRequest message) {
+        access.allowsQuietly(Permission.ALTER_CLUSTER);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.broker.security.credentials.TokenWriter;
@@ -31,13 +32,14 @@ final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationT
     }
 
     @Override
+    public void ask(Access access, Request request, CreateDelegationTokenRequest message) {
+        allowedOwner(access, request.identity().principal(), message);
+    }
+
+    @Override
     public void handle(Request request, CreateDelegationTokenRequest message) {
         Principal requester = request.identity().principal();
-        String name = message.ownerPrincipalName();
-        Principal owner = name == null || name.isEmpty() ? requester : user(message.ownerPrincipalType(), name);
-        if (!owner.equals(requester) && !request.access().allows(Permission.CREATE_TOKENS, owner.toString())) {
-            throw new ApiException(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
-        }
+        Principal owner = allowedOwner(request.access(), requester, message);
         List<Principal> renewers = message.renewers().stream()
                 .map(renewer -> user(renewer.principalType(), renewer.principalName()))
                 .toList();
@@ -83,5 +85,14 @@ final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationT
                 .tokenId(token.id())
                 .hmac(feed.hmac(token.id()))
                 .build();
+    }
+
+    private static Principal allowedOwner(Access access, Principal requester, CreateDelegationTokenRequest message) {
+        String name = message.ownerPrincipalName();
+        Principal owner = name == null || name.isEmpty() ? requester : user(message.ownerPrincipalType(), name);
+        if (!owner.equals(requester) && !access.allows(Permission.CREATE_TOKENS, owner.toString())) {
+            throw new ApiException(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
+        }
+        return owner;
     }
 }

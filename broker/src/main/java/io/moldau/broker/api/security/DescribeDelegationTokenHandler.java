@@ -2,6 +2,7 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.protocol.api.ApiException;
@@ -35,13 +36,18 @@ final class DescribeDelegationTokenHandler implements ApiHandler<DescribeDelegat
 
     @Override
     public void handle(Request request, DescribeDelegationTokenRequest message) {
+        request.respondWith(access -> answer(access, request, message));
+    }
+
+    private DescribeDelegationTokenResponse answer(
+            Access access, Request request, DescribeDelegationTokenRequest message) {
         List<DescribedDelegationToken> tokens = feed.tokens().values().stream()
                 .filter(requested(message.owners()))
-                .filter(token -> mayDescribe(request, token))
+                .filter(token -> mayDescribe(access, request, token))
                 .sorted(Comparator.comparingLong(DelegationToken::issuedMs))
                 .map(token -> described(request, token))
                 .toList();
-        request.respond(DescribeDelegationTokenResponse.builder().tokens(tokens).build());
+        return DescribeDelegationTokenResponse.builder().tokens(tokens).build();
     }
 
     @Override
@@ -63,11 +69,10 @@ final class DescribeDelegationTokenHandler implements ApiHandler<DescribeDelegat
         return token -> token.principals().map(Principal::toString).anyMatch(names::contains);
     }
 
-    private static boolean mayDescribe(Request request, DelegationToken token) {
+    private static boolean mayDescribe(Access access, Request request, DelegationToken token) {
         return token.principals().anyMatch(request.identity().principal()::equals)
-                || request.access().allowsQuietly(Permission.DESCRIBE_TOKEN, token.id())
-                || request.access()
-                        .allows(Permission.DESCRIBE_TOKENS, token.owner().toString());
+                || access.allowsQuietly(Permission.DESCRIBE_TOKEN, token.id())
+                || access.allows(Permission.DESCRIBE_TOKENS, token.owner().toString());
     }
 
     private DescribedDelegationToken described(Request request, DelegationToken token) {

@@ -18,6 +18,7 @@ import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnP
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import io.moldau.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult;
 import io.moldau.protocol.runtime.Gather;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,6 +51,23 @@ public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitions
     @Override
     public ApiKey api() {
         return ApiKey.ADD_PARTITIONS_TO_TXN;
+    }
+
+    @Override
+    public void ask(Access access, Request request, AddPartitionsToTxnRequest message) {
+        if (request.header().apiVersion() >= FIRST_BATCHED_VERSION) {
+            access.allows(Permission.CLUSTER_ACTION);
+        } else if (access.allows(Permission.WRITE_TRANSACTIONAL_ID, message.v3AndBelowTransactionalId())) {
+            for (AddPartitionsToTxnTopic topic : message.v3AndBelowTopics()) {
+                if (!InternalTopics.contains(topic.name())) {
+                    // A plug-in is told how many partitions of a topic the request names.
+                    access.ask(
+                            Permission.WRITE_TOPIC,
+                            Collections.nCopies(Math.max(1, topic.partitions().size()), topic.name()),
+                            name -> name);
+                }
+            }
+        }
     }
 
     @Override

@@ -35,25 +35,33 @@ public final class DescribeTransactionsHandler implements ApiHandler<DescribeTra
     }
 
     @Override
+    public void ask(Access access, Request request, DescribeTransactionsRequest message) {
+        access.ask(Permission.DESCRIBE_TRANSACTIONAL_ID, message.transactionalIds(), id -> id);
+    }
+
+    @Override
     public void handle(Request request, DescribeTransactionsRequest message) {
         Gather.<String, TransactionState>each(
                 request.loop(),
                 // An answer may be a thousand times as long as the id, so a repeated id gets only one.
                 message.transactionalIds().stream().distinct().toList(),
-                (id, reply) -> describe(request.access(), id, reply),
+                (id, reply) -> describe(request, id, reply),
                 states -> request.respond(DescribeTransactionsResponse.builder()
                         .transactionStates(states)
                         .build()));
     }
 
-    private void describe(Access access, String id, Consumer<TransactionState> reply) {
-        if (!access.allows(Permission.DESCRIBE_TRANSACTIONAL_ID, id)) {
+    private void describe(Request request, String id, Consumer<TransactionState> reply) {
+        if (!request.access().allows(Permission.DESCRIBE_TRANSACTIONAL_ID, id)) {
             reply.accept(failed(id, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
             return;
         }
         calls.call(
                 id,
-                coordinator -> reply.accept(state(access, id, coordinator.describe(id))),
+                coordinator -> {
+                    TransactionMetadata metadata = coordinator.describe(id);
+                    request.decide(access -> state(access, id, metadata), reply);
+                },
                 error -> reply.accept(failed(id, error)));
     }
 

@@ -45,14 +45,19 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
     }
 
     @Override
-    public void handle(Request request, InitProducerIdRequest message) {
+    public void ask(Access access, Request request, InitProducerIdRequest message) {
         String transactionalId = message.transactionalId();
-        Access access = request.access();
         if (transactionalId != null) {
             access.require(Permission.WRITE_TRANSACTIONAL_ID, transactionalId);
         } else if (!access.allowsQuietly(Permission.IDEMPOTENT_WRITE) && !access.allowsAny(Permission.WRITE_TOPIC)) {
             throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         }
+    }
+
+    @Override
+    public void handle(Request request, InitProducerIdRequest message) {
+        String transactionalId = message.transactionalId();
+        ask(request.access(), request, message);
         if ((message.producerId() == NONE) != (message.producerEpoch() == NONE)) {
             throw new ApiException(ErrorCode.INVALID_REQUEST);
         }

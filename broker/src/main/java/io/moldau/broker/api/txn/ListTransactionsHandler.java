@@ -53,7 +53,7 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
                     if (someStillLoad) {
                         request.respond(failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
                     } else {
-                        respond(request, message, visible(request.access(), lists));
+                        request.decide(access -> visible(access, lists), visible -> respond(request, message, visible));
                     }
                 });
     }

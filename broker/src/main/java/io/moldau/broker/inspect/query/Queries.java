@@ -15,6 +15,7 @@ import io.moldau.protocol.message.QueryResponse;
 import io.moldau.protocol.message.QueryResponse.MissingBroker;
 import io.moldau.protocol.relations.Relation;
 import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.ContainedLoop;
 import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Answers queries: finds the relations that one reads, gathers their rows, drops those that its client may not see, and
@@ -117,7 +119,7 @@ public final class Queries {
         private final QueryRequest request;
         private final Access access;
         private final CompletableFuture<QueryResponse> response = new CompletableFuture<>();
-        private final Map<Relation, RowAccess> read = new LinkedHashMap<>();
+        private final Map<Relation, Source<?>> read = new LinkedHashMap<>();
         private final List<String> filtered = new ArrayList<>();
         private final List<MissingBroker> missing = new ArrayList<>();
 
@@ -144,20 +146,44 @@ public final class Queries {
 
         private CompletableFuture<Map<Relation, List<Row>>> gather(
                 List<Relation> relations, Map<String, Source<?>> sources) {
-            for (Relation relation : relations) {
-                read.put(relation, new RowAccess(Objects.requireNonNull(sources.get(relation.name())), access));
-            }
+            relations.forEach(relation -> read.put(relation, Objects.requireNonNull(sources.get(relation.name()))));
+            return decided(this::requireRelations)
+                    .thenCompose(asked -> {
+                        requireRelations(access);
+                        CompletableFuture<Gathered> gathered = new CompletableFuture<>();
+                        gatherer.gather(relations, gatherTimeoutMs, gathered::complete);
+                        return gathered;
+                    })
+                    .thenCompose(gathered ->
+                            decided(pass -> askForRows(pass, gathered)).thenCompose(asked -> filter(gathered)));
+        }
+
+        private void requireRelations(Access granted) {
+            read.values().forEach(source -> RowAccess.requireRelation(source, granted));
+        }
+
+        private void askForRows(Access pass, Gathered gathered) {
+            read.forEach(
+                    (relation, source) -> gathered.rows(relation.name()).forEach(new RowAccess(source, pass)::test));
+        }
+
+        /** Completes when a plug-in has answered, if there is one. */
+        private CompletableFuture<Boolean> decided(Consumer<Access> questions) {
+            CompletableFuture<Boolean> decided = new CompletableFuture<>();
+            Loop failing = new ContainedLoop(loop, decided::completeExceptionally);
+            failing.run(() -> access.whenDecided(failing, questions, () -> decided.complete(true)));
+            return decided;
+        }
+
+        private CompletableFuture<Map<Relation, List<Row>>> filter(Gathered gathered) {
             CompletableFuture<Map<Relation, List<Row>>> tables = new CompletableFuture<>();
-            gatherer.gather(
-                    relations,
-                    gatherTimeoutMs,
-                    gathered -> background.run(() -> visible(gathered), loop, (rows, error) -> {
-                        if (error == null) {
-                            tables.complete(rows);
-                        } else {
-                            tables.completeExceptionally(error);
-                        }
-                    }));
+            background.run(() -> visible(gathered), loop, (rows, error) -> {
+                if (error == null) {
+                    tables.complete(rows);
+                } else {
+                    tables.completeExceptionally(error);
+                }
+            });
             return tables;
         }
 
@@ -165,9 +191,10 @@ public final class Queries {
         private Map<Relation, List<Row>> visible(Gathered gathered) {
             gathered.missing().forEach((broker, reason) -> missing.add(new MissingBroker(broker, reason)));
             Map<Relation, List<Row>> tables = new LinkedHashMap<>();
-            read.forEach((relation, allowed) -> {
+            read.forEach((relation, source) -> {
                 List<Row> all = gathered.rows(relation.name());
-                List<Row> rows = all.stream().filter(allowed).toList();
+                List<Row> rows =
+                        all.stream().filter(new RowAccess(source, access)).toList();
                 tables.put(relation, rows);
                 if (rows.size() < all.size()) {
                     filtered.add(relation.name());

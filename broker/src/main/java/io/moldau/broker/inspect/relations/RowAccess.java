@@ -30,9 +30,22 @@ public final class RowAccess implements Predicate<Row> {
     private final Access access;
     private final List<ColumnCheck> checks = new ArrayList<>();
 
-    /** @throws ApiException CLUSTER_AUTHORIZATION_FAILED if the client may not read the relation at all */
+    /** For a client that has passed {@link #requireRelation}. */
     public RowAccess(Source<?> source, Access access) {
         this.access = access;
+        Relation relation = source.relation();
+        RESOURCE_COLUMNS.forEach((name, describe) -> {
+            int column = relation.indexOf(name);
+            if (column >= 0 && access.isRestricted()) {
+                Stream.concat(Stream.of(describe), source.permissions().stream())
+                        .filter(needed -> needed.type() == describe.type())
+                        .forEach(needed -> checks.add(new ColumnCheck(column, needed, new HashMap<>())));
+            }
+        });
+    }
+
+    /** Throws CLUSTER_AUTHORIZATION_FAILED if the client may not read the relation at all. */
+    public static void requireRelation(Source<?> source, Access access) {
         Relation relation = source.relation();
         for (Permission needed : source.permissions()) {
             if (needed.type() == ResourceType.CLUSTER && !access.allows(needed)) {
@@ -42,14 +55,6 @@ public final class RowAccess implements Predicate<Row> {
                                 + needed.operation().title() + " on the cluster");
             }
         }
-        RESOURCE_COLUMNS.forEach((name, describe) -> {
-            int column = relation.indexOf(name);
-            if (column >= 0 && access.isRestricted()) {
-                Stream.concat(Stream.of(describe), source.permissions().stream())
-                        .filter(needed -> needed.type() == describe.type())
-                        .forEach(needed -> checks.add(new ColumnCheck(column, needed, new HashMap<>())));
-            }
-        });
     }
 
     /** Whether the client may see a row, which has all columns of the relation. */

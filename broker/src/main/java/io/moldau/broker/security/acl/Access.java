@@ -1,17 +1,22 @@
 package io.moldau.broker.security.acl;
 
+import io.moldau.broker.security.acl.OpenQuestions.Use;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.LogSafe;
+import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.security.acl.AclOperation;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import io.moldau.protocol.security.acl.ResourceType;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +29,9 @@ import org.slf4j.event.Level;
  * <p>Each decision goes to the audit log in Kafka's format: denials at INFO, grants at DEBUG, and at TRACE denials on
  * resources that the client did not name. A method that takes a permission throws {@link IllegalStateException} if the
  * row of the API in {@link ApiPermissions} lacks it.
+ *
+ * <p>A plug-in takes the place of the ACLs and of the audit log, and no loop may wait for it. So each question must
+ * first be asked within {@link #decide}; one that was not fails the request with an error that clients retry.
  */
 public final class Access {
 
@@ -31,7 +39,7 @@ public final class Access {
     public static final String LOGGER = "kafka.authorizer.logger";
 
     /** The access of every client of a broker without an authorizer. */
-    public static final Access UNRESTRICTED = new Access(null, "", "", ApiKey.API_VERSIONS);
+    public static final Access UNRESTRICTED = new Access(null, null, null, "", "", ApiKey.API_VERSIONS);
 
     /** The authorized operations in a response whose client did not request them. */
     public static final int NOT_REQUESTED = Integer.MIN_VALUE;
@@ -42,13 +50,26 @@ public final class Access {
     private static final Logger AUDIT = LoggerFactory.getLogger(LOGGER);
 
     private final @Nullable AclImage acls;
+    private final PluginAuthorizer.@Nullable Answers answers;
+
+    /** Collects what the plug-in has yet to decide; only during a pass of {@link #decide}. */
+    private final @Nullable OpenQuestions open;
+
     private final String principal;
     private final String host;
     private final ApiKey api;
     private final AtomicInteger denials = new AtomicInteger();
 
-    private Access(@Nullable AclImage acls, String principal, String host, ApiKey api) {
+    private Access(
+            @Nullable AclImage acls,
+            PluginAuthorizer.@Nullable Answers answers,
+            @Nullable OpenQuestions open,
+            String principal,
+            String host,
+            ApiKey api) {
         this.acls = acls;
+        this.answers = answers;
+        this.open = open;
         this.principal = principal;
         this.host = host;
         this.api = api;
@@ -56,16 +77,80 @@ public final class Access {
 
     /** The access of a client for a request of one API. */
     public static Access of(AclImage acls, Principal principal, InetAddress host, ApiKey api) {
-        return new Access(acls, principal.toString(), host.getHostAddress(), api);
+        return new Access(acls, null, null, principal.toString(), host.getHostAddress(), api);
+    }
+
+    static Access of(PluginAuthorizer.Answers answers, ApiKey api) {
+        return new Access(null, answers, null, "", "", api);
+    }
+
+    /**
+     * Computes a value that depends on permissions, and passes it on: at once, or on {@code loop} when a plug-in has
+     * answered. On {@code loop}.
+     *
+     * @param decisions may run several times, with open questions denied, so it must be safe to repeat; only the result
+     *     or the {@link ApiException} of its last run counts
+     */
+    public <T> void decide(Loop loop, Function<Access, T> decisions, Consumer<T> then) {
+        if (answers == null) {
+            then.accept(decisions.apply(this));
+            return;
+        }
+        OpenQuestions asked = new OpenQuestions();
+        T result = null;
+        try {
+            result = decisions.apply(new Access(null, answers, asked, principal, host, api));
+        } catch (ApiException e) {
+            if (asked.isEmpty()) {
+                throw e;
+            }
+        }
+        if (asked.isEmpty()) {
+            then.accept(Objects.requireNonNull(result));
+        } else {
+            answers.ask(asked, loop, () -> decide(loop, decisions, then));
+        }
+    }
+
+    /** Like {@link #decide}, for code that asks this access again itself. Without a plug-in only {@code then} runs. */
+    public void whenDecided(Loop loop, Consumer<Access> questions, Runnable then) {
+        if (answers == null) {
+            then.run();
+            return;
+        }
+        Function<Access, Access> pass = access -> {
+            questions.accept(access);
+            return access;
+        };
+        decide(loop, pass, decided -> then.run());
+    }
+
+    /** Whether this is a pass of {@link #decide} for a plug-in. */
+    public boolean isAsking() {
+        return open != null;
+    }
+
+    /** Asks for a permission on the resources of {@code items}; within {@link #whenDecided}. */
+    public <T> void ask(Permission permission, Collection<T> items, Function<T, String> name) {
+        items.forEach(item -> allows(permission, name.apply(item)));
+    }
+
+    /** Whether a plug-in has thrown, or has not answered in time, so that a denial may be none of its decisions. */
+    public boolean hasFailed() {
+        return answers != null && answers.hasFailed();
     }
 
     /** Whether the broker has an authorizer. */
     public boolean isRestricted() {
-        return acls != null;
+        return acls != null || answers != null;
     }
 
-    /** Whether the client may act as a broker, whatever its request. For exemptions from quotas; not audited. */
+    /** Whether the client may act as a broker, whatever its request. For exemptions from quotas; not audited, and a plug-in is not asked for it. */
     public boolean hasClusterAction() {
+        if (answers != null) {
+            return Boolean.TRUE.equals(answers.find(
+                    new Attempt(api, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)));
+        }
         return acls == null
                 || acls.decide(
                                 principal,
@@ -78,27 +163,30 @@ public final class Access {
 
     /** Whether the decisions for an earlier request still hold for this one. */
     public boolean decidesLike(Access earlier) {
+        if (answers != null) {
+            return earlier.answers != null && !earlier.hasFailed() && answers.sharesGrantsWith(earlier.answers);
+        }
         return acls == earlier.acls && principal.equals(earlier.principal) && host.equals(earlier.host);
     }
 
     /** Whether the client has a permission on a resource that it named. */
     public boolean allows(Permission permission, String name) {
-        return decide(permission, name, Level.INFO);
+        return check(permission, name, Level.INFO);
     }
 
     /** Whether the client has a permission on the cluster. */
     public boolean allows(Permission onCluster) {
-        return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.INFO);
+        return check(onCluster, ResourcePattern.CLUSTER_NAME, Level.INFO);
     }
 
     /** For filtering a listing, where a denial is not a failed attempt by the client. */
     public boolean allowsQuietly(Permission permission, String name) {
-        return decide(permission, name, Level.TRACE);
+        return check(permission, name, Level.TRACE);
     }
 
     /** Checks a cluster permission whose denial is not final, because another permission may suffice. */
     public boolean allowsQuietly(Permission onCluster) {
-        return decide(onCluster, ResourcePattern.CLUSTER_NAME, Level.TRACE);
+        return check(onCluster, ResourcePattern.CLUSTER_NAME, Level.TRACE);
     }
 
     /**
@@ -114,7 +202,7 @@ public final class Access {
 
     /** The resource names in {@code items} on which the client lacks a permission; each is decided once. */
     public <T> Set<String> denied(Permission permission, Collection<T> items, Function<T, String> name) {
-        return acls == null
+        return !isRestricted()
                 ? Set.of()
                 : items.stream()
                         .map(name)
@@ -125,7 +213,10 @@ public final class Access {
 
     /** Whether the client has a permission on at least one resource (KIP-679). */
     public boolean allowsAny(Permission permission) {
-        if (acls == null) {
+        if (answers != null) {
+            return answered(
+                    answers, new Attempt(api, listed(permission).operation(), permission.type(), null), Use.NAMED);
+        } else if (acls == null) {
             return true;
         }
         boolean allowed = acls.allowsAny(principal, host, listed(permission).operation(), permission.type());
@@ -135,20 +226,33 @@ public final class Access {
 
     /** {@link #allOperations} without those that Kafka 3.9 lacks: the two on the settings of a group. */
     public int operations(ResourceType type, String name) {
-        int onSettings = (1 << AclOperation.DESCRIBE_CONFIGS.code()) | (1 << AclOperation.ALTER_CONFIGS.code());
-        return allOperations(type, name) & ~(type == ResourceType.GROUP ? onSettings : 0);
+        return operations(
+                type,
+                name,
+                operation -> type != ResourceType.GROUP
+                        || (operation != AclOperation.DESCRIBE_CONFIGS && operation != AclOperation.ALTER_CONFIGS));
     }
 
     /** The client's operations on a resource, as the bit field of describe responses (KIP-430). Not audited. */
     public int allOperations(ResourceType type, String name) {
+        return operations(type, name, operation -> true);
+    }
+
+    private int operations(ResourceType type, String name, Predicate<AclOperation> isReported) {
         int bits = 0;
         for (AclOperation operation : type.operations()) {
-            if (acls == null
-                    || acls.decide(principal, host, operation, type, name).isAllowed()) {
+            if (isReported.test(operation) && may(operation, type, name)) {
                 bits |= 1 << operation.code();
             }
         }
         return bits;
+    }
+
+    private boolean may(AclOperation operation, ResourceType type, String name) {
+        return answers != null
+                ? answered(answers, new Attempt(api, operation, type, name), Use.OPERATIONS)
+                : acls == null
+                        || acls.decide(principal, host, operation, type, name).isAllowed();
     }
 
     /** The client's operations on the cluster; none unless it may describe the cluster. */
@@ -156,8 +260,22 @@ public final class Access {
         return allows(Permission.DESCRIBE_CLUSTER) ? operations(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME) : 0;
     }
 
-    private boolean decide(Permission permission, String name, Level ofDenial) {
-        if (acls == null) {
+    private boolean answered(PluginAuthorizer.Answers known, Attempt attempt, Use use) {
+        Boolean answer = known.find(attempt);
+        if (answer != null) {
+            return answer;
+        } else if (open == null) {
+            throw known.unforeseen(attempt);
+        }
+        open.add(attempt, use);
+        return false;
+    }
+
+    private boolean check(Permission permission, String name, Level ofDenial) {
+        if (answers != null) {
+            Attempt attempt = new Attempt(api, listed(permission).operation(), permission.type(), name);
+            return answered(answers, attempt, ofDenial == Level.INFO ? Use.NAMED : Use.QUIET);
+        } else if (acls == null) {
             return true;
         }
         boolean allowed = acls.decide(principal, host, listed(permission).operation(), permission.type(), name)

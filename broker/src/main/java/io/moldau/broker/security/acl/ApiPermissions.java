@@ -251,6 +251,13 @@ public final class ApiPermissions {
         return inHandler.contains(permission) || required.stream().anyMatch(each -> each.permission() == permission);
     }
 
+    /** Whether a client has what a request needs as a whole. */
+    public boolean allows(ApiMessage request, Access access) {
+        return required.stream()
+                .allMatch(
+                        each -> access.allows(each.permission(), each.resource().apply(request)));
+    }
+
     /**
      * Checks what a request needs as a whole.
      *

@@ -1,15 +1,18 @@
 package io.moldau.broker.coordinator.group.consumer;
 
 import io.moldau.broker.coordinator.group.common.GroupCaller;
+import io.moldau.protocol.runtime.Loop;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** The client behind a heartbeat. The coordinator keeps it until the next one. Any thread. */
 public interface MemberClient {
     GroupCaller caller();
 
-    /** Whether a pattern may show it this topic. */
-    boolean mayDescribe(String topic);
+    /** Passes on those of the topics that a pattern may show it; on {@code loop}, now or later. */
+    void describable(List<String> topics, Loop loop, Consumer<List<String>> then);
 
-    /** Whether {@link #mayDescribe} answers as it did for an earlier heartbeat. */
+    /** Whether {@link #describable} answers as it did for an earlier heartbeat. */
     boolean hasRightsOf(MemberClient earlier);
 
     /** Whether the connection of the heartbeat is still open. */

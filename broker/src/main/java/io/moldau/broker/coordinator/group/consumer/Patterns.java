@@ -86,10 +86,14 @@ final class Patterns {
         resolutions.put(pattern, resolution);
         group.ports()
                 .background()
-                .run(
-                        () -> matches(compile(pattern), image, client),
-                        group.context().loop(),
-                        (topics, failure) -> onResolved(pattern, resolution, topics, failure));
+                .run(() -> matches(compile(pattern), image), group.context().loop(), (topics, failure) -> {
+                    if (topics == null) {
+                        onResolved(pattern, resolution, null, failure);
+                    } else {
+                        client.describable(
+                                topics, group.context().loop(), shown -> onResolved(pattern, resolution, shown, null));
+                    }
+                });
     }
 
     private boolean isOutdated(
@@ -106,9 +110,9 @@ final class Patterns {
                 || (speaksForPattern && !client.hasRightsOf(last.client));
     }
 
-    private static List<String> matches(Pattern pattern, MetadataImage image, MemberClient client) {
+    private static List<String> matches(Pattern pattern, MetadataImage image) {
         return image.topics().keySet().stream()
-                .filter(topic -> pattern.matches(topic) && client.mayDescribe(topic))
+                .filter(pattern::matches)
                 .sorted()
                 .toList();
     }

@@ -12,10 +12,12 @@ import io.moldau.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.moldau.protocol.message.ConsumerGroupHeartbeatResponse.TopicPartitions;
 import io.moldau.protocol.message.OffsetCommitRequest;
+import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullUnmarked;
 
@@ -179,8 +181,8 @@ final class TestConsumer implements MemberClient {
     }
 
     @Override
-    public boolean mayDescribe(String topic) {
-        return rights.test(topic);
+    public void describable(List<String> topics, Loop loop, Consumer<List<String>> then) {
+        then.accept(topics.stream().filter(rights).toList());
     }
 
     boolean hasNewRights;
