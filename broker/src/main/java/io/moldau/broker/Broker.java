@@ -115,6 +115,7 @@ public final class Broker {
         quorum.ifPresent(parts::add);
         this.telemetry = TelemetryGraph.of(context);
         parts.add(telemetry);
+        parts.add(PluginGraph.of(context));
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);
         kinds.forEach(kind -> replication.observe(kind::observer));

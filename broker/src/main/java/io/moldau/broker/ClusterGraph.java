@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.plugin.PluginChanges;
 import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
 import io.moldau.broker.api.cluster.ConfigPolicy;
 import io.moldau.broker.api.ApiHandler;
@@ -68,7 +69,8 @@ record ClusterGraph(
                 broker.id(),
                 metadata,
                 new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()),
-                named);
+                named,
+                new PluginChanges(ports.plugins(), broker.loop()));
         ConfigPolicy policy = new ConfigPolicy(
                 ports.plugins().find(AlterConfigPolicyPort.class),
                 broker.config().settings().getBoolean("alter.config.policy.kraft.compatibility.enable"));

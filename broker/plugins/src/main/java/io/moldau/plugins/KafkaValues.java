@@ -1,5 +1,8 @@
 package io.moldau.plugins;
 
+import io.moldau.config.PasswordEncoder;
+import io.moldau.config.Settings;
+import java.util.List;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigKey;
 import io.moldau.config.ConfigType;
@@ -23,15 +26,41 @@ final class KafkaValues {
                     .matches("moldau\\..*|quorum\\.voters|super\\.users|allow\\.everyone\\..*|authorizer\\.zookeeper\\..*"))
             .collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> key));
 
+    private record Decrypted(Settings settings, Map<String, String> written) {}
+
+    /** Each password takes milliseconds. */
+    private static volatile @Nullable Decrypted last;
+
     private KafkaValues() {}
 
+    /** The settings as text. Stored passwords are encrypted, and those of a change that is not stored yet are not. */
+    static Map<String, String> written(BrokerConfig config) {
+        Decrypted known = last;
+        if (known == null || !known.settings().equals(config.settings())) {
+            Map<String, String> written = config.settings().written();
+            List<String> encrypted = written.keySet().stream()
+                    .filter(name -> PasswordEncoder.isPassword(name)
+                            && written.getOrDefault(name, "").contains("encryptedPassword:"))
+                    .toList();
+            if (!encrypted.isEmpty()) {
+                Map<String, String> clear = new PasswordEncoder(config.settings())
+                        .decrypted(ignored -> {})
+                        .written();
+                encrypted.forEach(name -> written.compute(name, (same, stored) -> clear.get(name)));
+            }
+            known = new Decrypted(config.settings(), Map.copyOf(written));
+            last = known;
+        }
+        return known.written();
+    }
+
     static Map<String, Object> originals(BrokerConfig config) {
-        return new HashMap<>(config.settings().written());
+        return new HashMap<>(written(config));
     }
 
     /** Every key that Kafka defines, parsed; null for one without a value. */
     static Map<String, @Nullable Object> defined(BrokerConfig config) {
-        Map<String, String> written = config.settings().written();
+        Map<String, String> written = written(config);
         Map<String, @Nullable Object> values = new HashMap<>();
         DEFINED.forEach((name, key) -> values.put(name, parse(key, written.getOrDefault(name, key.defaultValue()))));
         return values;
@@ -41,7 +70,7 @@ final class KafkaValues {
     static Map<String, @Nullable Object> defined(BrokerConfig config, String listener) {
         Map<String, @Nullable Object> values = defined(config);
         String prefix = prefix(listener);
-        config.settings().written().forEach((setting, text) -> {
+        written(config).forEach((setting, text) -> {
             if (setting.startsWith(prefix)) {
                 String name = setting.substring(prefix.length());
                 ConfigKey key = DEFINED.getOrDefault(name, DEFINED.get(afterFirstWord(name)));
@@ -55,7 +84,7 @@ final class KafkaValues {
 
     /** Adds the settings that Kafka does not define, as text. */
     static Map<String, @Nullable Object> withCustom(Map<String, @Nullable Object> defined, BrokerConfig config) {
-        config.settings().written().forEach((name, text) -> {
+        written(config).forEach((name, text) -> {
             if (!DEFINED.containsKey(name)) {
                 defined.put(name, text);
             }
@@ -68,7 +97,7 @@ final class KafkaValues {
         Map<String, @Nullable Object> parsed = defined(config, listener);
         Map<String, @Nullable Object> values = new HashMap<>(parsed);
         String prefix = prefix(listener);
-        config.settings().written().forEach((name, text) -> {
+        written(config).forEach((name, text) -> {
             if (!parsed.containsKey(name)
                     && !parsed.containsKey(afterFirstWord(name))
                     && !(name.startsWith(prefix) && parsed.containsKey(name.substring(prefix.length())))) {

@@ -1,5 +1,11 @@
 package io.moldau.server;
 
+import io.moldau.config.ConfigException;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.system.BackgroundThreads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
@@ -15,7 +21,13 @@ import java.util.function.Supplier;
  */
 final class LazyPlugins implements Plugins {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LazyPlugins.class);
+
+    /** Its thread ends when it is idle. Each task in its queue has a request that waits, or a stored change. */
+    private final Background changes = new BackgroundThreads("plugin-settings", 1, Integer.MAX_VALUE);
+
     private final Supplier<Plugins> module;
+    private volatile boolean hasChanges;
     private volatile Plugins loaded = NONE;
     private Consumer<Plugins> missed = plugins -> {};
 
@@ -50,14 +62,27 @@ final class LazyPlugins implements Plugins {
     }
 
     @Override
-    public void validate(BrokerConfig proposed) {
+    public @Nullable Background threadFor(BrokerConfig config) {
+        // From the first such change on, so that none overtakes it while the module loads.
+        if (loaded != NONE || PluginConfig.of(config.settings()).isNeeded()) {
+            hasChanges = true;
+        }
+        return hasChanges ? changes : null;
+    }
+
+    @Override
+    public synchronized void validate(BrokerConfig proposed) {
         loadFor(proposed);
         loaded.validate(proposed);
     }
 
     @Override
-    public void reconfigure(BrokerConfig config) {
-        loadFor(config);
+    public synchronized void reconfigure(BrokerConfig config) {
+        try {
+            loadFor(config);
+        } catch (ConfigException e) {
+            LOG.warn("a stored setting has no effect: {}", e.getMessage());
+        }
         loaded.reconfigure(config);
     }
 

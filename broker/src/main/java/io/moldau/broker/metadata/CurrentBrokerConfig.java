@@ -1,5 +1,7 @@
 package io.moldau.broker.metadata;
 
+import io.moldau.config.KeyTable;
+import io.moldau.config.PluginConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
@@ -108,8 +110,9 @@ public final class CurrentBrokerConfig implements Supplier<BrokerConfig> {
         BrokerOverrides before = overrides;
         overrides = overrides(ofListeners);
         current = properties.withOverrides(overrides, problem -> LOG.warn("stored setting ignored: {}", problem));
-        overrides
-                .changedSince(before)
+        boolean hasPlugins = PluginConfig.of(current.settings()).isNeeded();
+        overrides.changedSince(before).stream()
+                .filter(name -> !hasPlugins || KeyTable.broker().find(name) != null)
                 .forEach(name ->
                         BrokerOverrides.caveatOf(name).ifPresent(caveat -> LOG.warn("{}: {}", entity.path(), caveat)));
         listeners.forEach(listener -> listener.accept(current));

@@ -1,5 +1,7 @@
 package io.moldau.broker.plugin;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Plugin<P> {
 
+    /** A call that takes so long is slow. */
+    public static final int SLOW_MS = 100;
+
     private final String key;
     private final String className;
     private final P port;
@@ -24,6 +29,8 @@ public final class Plugin<P> {
     private final Clock clock;
     private final int timeoutMs;
     private final Counters<PluginMetric> counts = new Counters<>(PluginMetric.class);
+    private final Set<Running> running = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable String lastError;
 
     /**
      * A plug-in that has not been called yet.
@@ -57,6 +64,30 @@ public final class Plugin<P> {
         return counts;
     }
 
+    /** The calls that run now. */
+    public int inFlight() {
+        return running.size();
+    }
+
+    /** How long the oldest of them has run; 0 without one. */
+    public long oldestCallMs() {
+        long nowNs = clock.nanos();
+        return running.stream()
+                .mapToLong(call -> Math.max(0, nowNs - call.begunNs) / 1_000_000)
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether a call has run for longer than anybody waits. */
+    public boolean hangs() {
+        return oldestCallMs() > timeoutMs;
+    }
+
+    /** The class of the last exception, whose message may have secrets; null without one. */
+    public @Nullable String lastError() {
+        return lastError;
+    }
+
     /**
      * Calls the plug-in on a thread of its own. On {@code loop}.
      *
@@ -71,18 +102,29 @@ public final class Plugin<P> {
 
     /** Runs and counts a call on this thread, which is no loop. */
     public <T> T measure(Callable<T> work) throws Exception {
-        long begunNs = clock.nanos();
+        Running call = new Running(clock.nanos());
+        running.add(call);
         counts.increment(PluginMetric.CALLS);
-        boolean returned = false;
         try {
-            T result = work.call();
-            returned = true;
-            return result;
+            return lanes.here(work);
+        } catch (Throwable e) {
+            countError(e);
+            throw e;
         } finally {
-            counts.add(PluginMetric.MICROS, (clock.nanos() - begunNs) / 1_000);
+            running.remove(call);
+            long micros = (clock.nanos() - call.begunNs) / 1_000;
+            counts.add(PluginMetric.MICROS, micros);
             counts.increment(PluginMetric.ENDED);
-            counts.add(PluginMetric.ERRORS, returned ? 0 : 1);
+            if (micros >= SLOW_MS * 1_000L) {
+                counts.increment(PluginMetric.SLOW);
+                counts.add(PluginMetric.SLOW_MICROS, micros);
+            }
         }
+    }
+
+    private void countError(Throwable failure) {
+        lastError = failure.getClass().getName();
+        counts.increment(PluginMetric.ERRORS);
     }
 
     @Override
@@ -90,34 +132,54 @@ public final class Plugin<P> {
         return key + "=" + className;
     }
 
+    /** Equals only itself. */
+    private static final class Running {
+        final long begunNs;
+
+        Running(long begunNs) {
+            this.begunNs = begunNs;
+        }
+    }
+
+    /** Lets go of the request when it is over, as it may stay in the queue of a lane that hangs. */
     private final class Call<T> {
 
-        private final BiConsumer<@Nullable T, @Nullable Throwable> done;
-        private volatile boolean isOver;
+        private @Nullable BiConsumer<@Nullable T, @Nullable Throwable> done;
+        private volatile @Nullable Function<P, T> work;
+        private volatile boolean hasBegun;
 
         Call(BiConsumer<@Nullable T, @Nullable Throwable> done) {
             this.done = done;
         }
 
-        void begin(String lane, Function<P, T> work, Loop loop) {
+        void begin(String lane, Function<P, T> wanted, Loop loop) {
+            work = wanted;
             Loop.Timer deadline = loop.schedule(timeoutMs, () -> {
                 counts.increment(PluginMetric.TIMEOUTS);
                 end(null, new TimeoutException("no answer within " + timeoutMs + " ms"));
             });
-            Callable<@Nullable T> unlessOver = () -> isOver ? null : measure(() -> work.apply(port));
+            Callable<@Nullable T> unlessOver = this::run;
             lanes.of(lane).run(unlessOver, loop, (result, failure) -> {
                 deadline.cancel();
-                if (failure instanceof RejectedExecutionException) {
-                    counts.increment(PluginMetric.ERRORS);
+                if (failure instanceof RejectedExecutionException && !hasBegun) {
+                    countError(failure);
                 }
                 end(result, failure);
             });
         }
 
+        private @Nullable T run() throws Exception {
+            Function<P, T> wanted = work;
+            hasBegun = true;
+            return wanted == null ? null : measure(() -> wanted.apply(port));
+        }
+
         private void end(@Nullable T result, @Nullable Throwable failure) {
-            if (!isOver) {
-                isOver = true;
-                done.accept(result, failure);
+            BiConsumer<@Nullable T, @Nullable Throwable> caller = done;
+            done = null;
+            work = null;
+            if (caller != null) {
+                caller.accept(result, failure);
             }
         }
     }

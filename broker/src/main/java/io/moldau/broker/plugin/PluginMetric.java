@@ -11,5 +11,9 @@ public enum PluginMetric {
     /** Calls whose caller has given up. */
     TIMEOUTS,
     /** The time in calls that have ended, in microseconds. */
-    MICROS
+    MICROS,
+    /** Calls that have ended after {@link Plugin#SLOW_MS} or more. */
+    SLOW,
+    /** The time in those. */
+    SLOW_MICROS
 }

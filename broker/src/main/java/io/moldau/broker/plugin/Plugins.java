@@ -1,5 +1,6 @@
 package io.moldau.broker.plugin;
 
+import io.moldau.protocol.runtime.Background;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import java.util.List;
@@ -44,6 +45,15 @@ public interface Plugins extends AutoCloseable {
      * @param advertised with the ports that are bound
      */
     default void start(List<Endpoint> advertised) {}
+
+    /**
+     * The one thread that calls {@link #validate} and {@link #reconfigure}, so that a plug-in that hangs holds no other.
+     *
+     * @return null if neither these settings nor earlier ones name a plug-in
+     */
+    default @Nullable Background threadFor(BrokerConfig config) {
+        return null;
+    }
 
     /**
      * Asks the plug-ins about a change of the settings that is not stored yet. Blocks for a bounded time.

@@ -150,6 +150,9 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
                 && !baseOf(name).equals(name)) {
             return Optional.empty();
         }
+        if (KeyTable.broker().find(name) == null) {
+            return Optional.of(name + " is stored; unless a plug-in reads it, it has no effect in Moldau");
+        }
         return switch (effect) {
             case NONE, REFUSED -> Optional.of(name + " is stored, and has no effect in Moldau");
             case FROM_FILE ->

@@ -64,6 +64,7 @@ final class ConfigValidation {
      * a file that Kafka may have run with gets a warning for that, unless the key protects something.
      */
     void values(KeyTable table, Map<String, String> values) {
+        boolean hasPlugins = table == KeyTable.broker() && !PluginConfig.namedIn(values).isEmpty();
         new TreeMap<>(values).forEach((name, value) -> {
             ConfigKey key = table.find(name);
             Matcher variable = VARIABLE.matcher(value);
@@ -71,7 +72,10 @@ final class ConfigValidation {
                 warning(name + ": no config provider has a value for " + variable.group());
             }
             if (key == null) {
-                unknown(table, name, table == KeyTable.broker() && values.containsKey("zookeeper.connect"));
+                // A plug-in's own keys are unknown here.
+                if (!hasPlugins || meant(table, name).isPresent() || KeyTable.topic().has(name)) {
+                    unknown(table, name, hasPlugins || (table == KeyTable.broker() && values.containsKey("zookeeper.connect")));
+                }
                 return;
             }
             String lower = name.toLowerCase(Locale.ROOT);

@@ -57,6 +57,13 @@ record BrokerConfigValidator(ConfigEntity entity, Map<String, String> defaults, 
         return found;
     }
 
+    /** @param own this broker's stored settings, which stay above a change for all */
+    BrokerConfig proposed(Map<String, String> overrides, Map<String, String> own) {
+        return broker.withOverrides(
+                isForAll() ? new BrokerOverrides(own, overrides) : new BrokerOverrides(overrides, defaults),
+                ignored -> {});
+    }
+
     BrokerConfig withOverrides(Map<String, String> overrides, Consumer<String> ignored) {
         BrokerOverrides set =
                 isForAll() ? new BrokerOverrides(Map.of(), overrides) : new BrokerOverrides(overrides, defaults);

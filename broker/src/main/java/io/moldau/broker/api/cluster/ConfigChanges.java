@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.NamedSettings;
@@ -44,6 +46,7 @@ public final class ConfigChanges {
     private final MetadataCache metadata;
     private final SecurityChanges security;
     private final NamedResources others;
+    private final PluginChanges plugins;
 
     /** Changes settings through {@code writer} on {@code storeLoop}, for the broker with this id and configuration. */
     public ConfigChanges(
@@ -54,10 +57,10 @@ public final class ConfigChanges {
             int brokerId,
             MetadataCache metadata,
             SecurityChanges security) {
-        this(writer, storeLoop, configs, broker, brokerId, metadata, security, NamedResources.NONE);
+        this(writer, storeLoop, configs, broker, brokerId, metadata, security, NamedResources.NONE, new PluginChanges(Plugins.NONE, storeLoop));
     }
 
-    /** Changes the settings of groups and subscriptions as well. */
+    /** Changes the settings of groups and subscriptions as well, and asks plug-ins about those of brokers. */
     public ConfigChanges(
             ConfigWriter writer,
             Loop storeLoop,
@@ -66,7 +69,9 @@ public final class ConfigChanges {
             int brokerId,
             MetadataCache metadata,
             SecurityChanges security,
-            NamedResources others) {
+            NamedResources others,
+            PluginChanges plugins) {
+        this.plugins = plugins;
         this.others = others;
         this.writer = writer;
         this.storeLoop = storeLoop;
@@ -165,8 +170,11 @@ public final class ConfigChanges {
         }
         boolean isOfSecurity = entity.equals(ConfigEntity.broker(brokerId))
                 && (SecurityChanges.concerns(before) || SecurityChanges.concerns(after));
+        Consumer<Optional<ApiException>> followed = validator instanceof BrokerConfigValidator
+                ? refusal -> plugins.apply(broker.get(), () -> done.accept(refusal))
+                : done;
         Consumer<Optional<ApiException>> written =
-                isOfSecurity ? thenApplied(SecurityChanges.changesListeners(before, after, named), done) : done;
+                isOfSecurity ? thenApplied(SecurityChanges.changesListeners(before, after, named), followed) : followed;
         Consumer<Map<String, String>> store = encrypted -> {
             if (validateOnly) {
                 done.accept(Optional.empty());
@@ -179,23 +187,22 @@ public final class ConfigChanges {
             };
             storeLoop.run(() -> write(entity, change, written));
         };
-        if (isOfSecurity && validator instanceof BrokerConfigValidator own) {
-            security.prepare(
-                    before,
-                    after,
-                    named,
-                    overrides -> own.withOverrides(overrides, ignored -> {}),
-                    (encrypted, error) -> {
-                        if (encrypted != null) {
-                            store.accept(encrypted);
-                        } else {
-                            done.accept(Optional.of(own.refusal(
-                                    String.valueOf(Objects.requireNonNull(error).getMessage()))));
-                        }
-                    });
-        } else {
+        if (!(validator instanceof BrokerConfigValidator own)) {
             store.accept(Map.of());
+            return;
         }
+        Consumer<String> refuse = problem -> done.accept(Optional.of(own.refusal(problem)));
+        Runnable secure = () -> security.prepare(
+                before, after, named, overrides -> own.withOverrides(overrides, ignored -> {}), (encrypted, error) -> {
+                    if (encrypted != null) {
+                        store.accept(encrypted);
+                    } else {
+                        refuse.accept(String.valueOf(Objects.requireNonNull(error).getMessage()));
+                    }
+                });
+        plugins.validate(
+                own.proposed(after, configs.of(ConfigEntity.broker(brokerId))),
+                problem -> problem.ifPresentOrElse(refuse, isOfSecurity ? secure : () -> store.accept(Map.of())));
     }
 
     private void changeNamed(

@@ -1,5 +1,7 @@
 package io.moldau.broker.api.cluster;
 
+import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.FeatureLevels;
@@ -130,7 +132,8 @@ public final class OneBroker implements BrokerChannel {
                         new Random(3),
                         scheduler.background(),
                         loop),
-                named);
+                named,
+                new PluginChanges(Plugins.NONE, loop));
     }
 
     public OneBroker() {
