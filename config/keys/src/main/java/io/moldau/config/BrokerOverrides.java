@@ -151,7 +151,7 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
             return Optional.empty();
         }
         if (KeyTable.broker().find(name) == null) {
-            return Optional.of(name + " is stored; unless a plug-in reads it, it has no effect in Moldau");
+            return Optional.of(name + " is stored, and unless a plug-in reads it has no effect in Moldau");
         }
         return switch (effect) {
             case NONE, REFUSED -> Optional.of(name + " is stored, and has no effect in Moldau");
