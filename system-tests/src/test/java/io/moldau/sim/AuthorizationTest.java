@@ -71,9 +71,13 @@ class AuthorizationTest {
                                 .toList()));
     }
 
+    AuthorizingCluster cluster(int brokers) {
+        return new AuthorizingCluster(brokers);
+    }
+
     /** One broker on which the group has committed an offset, and a transaction has a partition and the group. */
-    private static AuthorizingCluster inUse() {
-        AuthorizingCluster cluster = new AuthorizingCluster(1);
+    private AuthorizingCluster inUse() {
+        AuthorizingCluster cluster = cluster(1);
         assertThat(cluster.errors(ApiKey.OFFSET_COMMIT, 2, "committedOffset=42"))
                 .isEmpty();
         assertThat(cluster.ask(ApiKey.INIT_PRODUCER_ID, 1, "transactionTimeoutMs=900000"))
@@ -184,7 +188,7 @@ class AuthorizationTest {
 
     @Test
     void aClientThatExpectsAnotherBrokerIsSentBack() {
-        AuthorizingCluster cluster = new AuthorizingCluster(1);
+        AuthorizingCluster cluster = cluster(1);
         String id = cluster.ask(ApiKey.DESCRIBE_CLUSTER, 2, "").replaceAll(".*(clusterId=[^,]+).*", "$1");
         assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, id + " nodeId=1")).isEmpty();
         assertThat(cluster.errors(ApiKey.API_VERSIONS, 5, "clusterId=null")).isEmpty();
@@ -222,7 +226,7 @@ class AuthorizationTest {
             Set<ApiKey> whole = Set.of(ApiKey.INIT_PRODUCER_ID, ApiKey.SCAN, ApiKey.CONSUMER_GROUP_HEARTBEAT);
             if (row.needed().contains("TOPIC") && !whole.contains(row.api())) {
                 int version = offered.getOrDefault(row.api(), List.of()).get(0);
-                AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? new AuthorizingCluster(1) : cluster;
+                AuthorizingCluster asked = row.api() == ApiKey.DELETE_TOPICS ? cluster(1) : cluster;
                 assertThat(asked.ask(row.api(), version, "also=u"))
                         .containsOnlyOnce("Code=" + TOPIC_DENIED.code())
                         .containsPattern("=u\\b")
@@ -248,7 +252,7 @@ class AuthorizationTest {
 
     @Test
     void aFetchSessionLosesAndRegainsATopicWithItsAcl() {
-        AuthorizingCluster cluster = new AuthorizingCluster(1);
+        AuthorizingCluster cluster = cluster(1);
         String opened = cluster.ask(ApiKey.FETCH, 12, "sessionEpoch=0");
         String next =
                 opened.replaceAll(".*(sessionId=\\d+).*", "$1") + " topics=none forgottenTopicsData=none sessionEpoch=";
@@ -263,7 +267,7 @@ class AuthorizationTest {
 
     @Test
     void deniedBatchesAreNotAppended() {
-        AuthorizingCluster cluster = new AuthorizingCluster(1);
+        AuthorizingCluster cluster = cluster(1);
         assertThat(cluster.errors(ApiKey.PRODUCE, 9, "records=transactional transactionalId=null"))
                 .as("CVE-2018-17196")
                 .containsExactly(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
@@ -274,7 +278,7 @@ class AuthorizationTest {
 
     @Test
     void brokersNeedOnlyClusterActionAndLendItToNoClient() {
-        AuthorizingCluster cluster = new AuthorizingCluster(2);
+        AuthorizingCluster cluster = cluster(2);
         cluster.broker = 3 - cluster.image().controllerId();
         cluster.world.zooKeeper().expire("b" + cluster.broker);
         cluster.allowOnly(Permission.CREATE_TOPIC, Permission.WRITE_TOPIC, Permission.DELETE_TOPIC);

@@ -3,7 +3,11 @@ package io.moldau.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.security.acl.AclImage;
+import io.moldau.broker.security.acl.AuthorizerPort.Caller;
+import io.moldau.broker.security.acl.AuthorizerPort.Question;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.ClientConfig;
 import io.moldau.controller.store.AclChangeNode;
 import io.moldau.controller.store.AclNode;
@@ -60,11 +64,27 @@ final class AuthorizingCluster {
     /** The broker to which requests go. */
     int broker = 1;
 
+    private AclImage acls = new AclImage(new AuthorizerConfig(true, Set.of(), false));
+
     AuthorizingCluster(int brokers) {
         this(brokers, 0);
     }
 
     AuthorizingCluster(int brokers, int rulesIntervalMs) {
+        this(brokers, rulesIntervalMs, false);
+    }
+
+    /** The brokers ask a plug-in, which decides by the same ACLs. */
+    static AuthorizingCluster withPlugin(int brokers) {
+        return new AuthorizingCluster(brokers, 0, true);
+    }
+
+    private AuthorizingCluster(int brokers, int rulesIntervalMs, boolean hasPlugin) {
+        if (hasPlugin) {
+            SimAuthorizer plugin = new SimAuthorizer();
+            plugin.policy = this::allows;
+            world.authorizeWith(plugin);
+        }
         world.timeline().afterEachEvent(() -> {}); // the client may act as a controller, which breaks the invariants
         world.addBrokers(
                 brokers,
@@ -103,6 +123,22 @@ final class AuthorizingCluster {
         world.runFor(2_000);
     }
 
+    private boolean allows(Caller caller, Question question) {
+        String user = caller.identity().principal().toString();
+        String host = caller.peer().getAddress().getHostAddress();
+        return question.name().equals(SimAuthorizer.ANY)
+                ? acls.allowsAny(user, host, question.operation(), question.type())
+                : acls.decide(user, host, question.operation(), question.type(), question.name())
+                        .isAllowed();
+    }
+
+    boolean isClient(Caller caller) {
+        return caller.peer()
+                .getAddress()
+                .getHostAddress()
+                .equals(world.network().address(CLIENT));
+    }
+
     /** Replaces the client's ACLs. They name {@code t}, {@code g} and {@code x} as prefixes. */
     void allowOnly(Permission... permissions) {
         store(PermissionType.ALLOW, permissions);
@@ -127,6 +163,7 @@ final class AuthorizingCluster {
                                 entries.add(entry(node.host(), AclOperation.CLUSTER_ACTION, PermissionType.ALLOW)));
             }
             ResourcePattern pattern = new ResourcePattern(type, name, PatternType.PREFIXED);
+            acls = acls.with(pattern, entries);
             commit(new StoreOp.Delete(AclNode.path(pattern), StoreOp.ANY_VERSION));
             commit(StoreOp.create(AclNode.path(pattern), AclNode.encode(entries)), AclChangeNode.notification(pattern));
         });
@@ -152,6 +189,13 @@ final class AuthorizingCluster {
 
     /** Sends a {@link SampleRequest}, and returns the response as text, or the kind of failure. */
     String ask(ApiKey api, int version, String settings) {
+        List<String> answers = send(api, version, settings);
+        world.runUntil(() -> !answers.isEmpty(), 2 * TIMEOUT_MS, api);
+        return answers.get(0);
+    }
+
+    /** Like {@link #ask}, without waiting: the list gets the answer. */
+    List<String> send(ApiKey api, int version, String settings) {
         List<String> answers = new ArrayList<>();
         Call<ApiMessage> call =
                 Call.of(SampleRequest.of(api, version, settings), ApiMessage.class, TIMEOUT_MS, new RpcCallback<>() {
@@ -166,8 +210,7 @@ final class AuthorizingCluster {
                     }
                 });
         loop.execute(() -> client.send(broker, call.withVersions(version, version)));
-        world.runUntil(() -> !answers.isEmpty(), 2 * TIMEOUT_MS, api);
-        return answers.get(0);
+        return answers;
     }
 
     /** All errors in the response to a request, at any depth. */

@@ -14,6 +14,7 @@ import io.moldau.sim.plant.CommitsTooFar;
 import io.moldau.sim.plant.CountsOldEpochs;
 import io.moldau.sim.plant.CutsAtHighWatermark;
 import io.moldau.sim.plant.DeletesWithoutProof;
+import io.moldau.sim.plant.FailsOpen;
 import io.moldau.sim.plant.ForgetsBrokerEpochs;
 import io.moldau.sim.plant.ForgetsDirectories;
 import io.moldau.sim.plant.HidesAborted;
@@ -59,6 +60,11 @@ class PlantedBugsTest {
     @Tag("chaos") // found after some fifty runs
     void countingOldEpochs() {
         assertFound(CountsOldEpochs::new, 1_000);
+    }
+
+    @Test
+    void allowingWhatAPluginThrowsOn() {
+        assertFound(5, FailsOpen::new, seed -> new Simulation(seed * Variant.PLUGIN_EVERY));
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.moldau.sim;
 
-import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.Broker;
 import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.StartupException;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
@@ -268,6 +268,7 @@ public final class SimNode {
         if (world.seed() % FEW_DESCRIPTORS_EVERY == 0) {
             disks().forEach(disk -> disk.limitOpenLogs(1, 2));
         }
+        SimAuthorizer authorizer = world.authorizer();
         BrokerPorts ports = new BrokerPorts(
                 clock,
                 started.newChance(),
@@ -292,7 +293,8 @@ public final class SimNode {
                 reason -> exit(started, reason),
                 NO_LOGGERS,
                 List.of(bootId),
-                new Alarms(), Plugins.NONE);
+                new Alarms(),
+                authorizer == null ? Plugins.NONE : authorizer.in(started));
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

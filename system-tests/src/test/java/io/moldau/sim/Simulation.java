@@ -151,6 +151,12 @@ final class Simulation implements Run {
 
     private void begin() {
         variant.brokers().forEach(settings::putIfAbsent);
+        if (Variant.hasPlugin(seed)) {
+            settings.put("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer");
+            settings.put("super.users", "User:ANONYMOUS"); // for the quorum, which starts before any authorizer
+            settings.put("moldau.plugin.decision.ttl.ms", seed / Variant.PLUGIN_EVERY % 4 < 2 ? "0" : "1000");
+            world.authorizeWith(SimAuthorizer.unsteady(new SplittableRandom(seed)));
+        }
         if (Variant.hasMixedGroup(seed)) {
             MixedGroup.BROKERS.forEach(settings::putIfAbsent);
         }
@@ -175,6 +181,9 @@ final class Simulation implements Run {
         // The log cleaner has often compacted past the last commit of this client.
         committers.add(world.committer("clerks", new TopicPartition(TOPIC, 1), IDLE_PAUSE_MS));
         await(() -> writers.get(0).acknowledged() > 0, START_LIMIT_MS, "a first record is written");
+        if (Variant.hasPlugin(seed)) {
+            new SimIntruder(world, TOPIC).start();
+        }
     }
 
     /** Waits for the topic: otherwise a client may create it first, with the brokers' short retention. */

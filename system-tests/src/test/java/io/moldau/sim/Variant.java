@@ -57,6 +57,8 @@ record Variant(
     /** In one of so many runs the brokers audit their logs all the time. */
     private static final int AUDITED_EVERY = 7;
 
+    static final int PLUGIN_EVERY = 13;
+
     private static final int USUAL_BYTES = 400;
     private static final int LARGEST_BYTES = 6_000;
 
@@ -114,6 +116,11 @@ record Variant(
                 small ? LARGEST_BYTES : USUAL_BYTES,
                 chance.nextInt(4) == 0 ? OLD_MS : 0,
                 activity);
+    }
+
+    /** Whether a seed's brokers wait for the decisions of a plug-in. */
+    static boolean hasPlugin(long seed) {
+        return seed % PLUGIN_EVERY == 0;
     }
 
     /** Whether a seed's group has members of both protocols: in half of the runs with a group. */

@@ -85,6 +85,7 @@ public final class World {
     private final DiskMistakes diskMistakes = new DiskMistakes(this);
     private final LogSwitches switches = new LogSwitches(this);
     private @Nullable SimOperator operator;
+    private @Nullable SimAuthorizer authorizer;
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
     public World(long seed) {
@@ -213,6 +214,15 @@ public final class World {
             brokers.put(id, node);
             node.start();
         }
+    }
+
+    /** Gives the brokers a plug-in, from their next start on. */
+    void authorizeWith(SimAuthorizer plugin) {
+        authorizer = plugin;
+    }
+
+    public @Nullable SimAuthorizer authorizer() {
+        return authorizer;
     }
 
     /** All brokers, running or not, by their ids. */

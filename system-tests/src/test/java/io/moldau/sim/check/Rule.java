@@ -29,6 +29,7 @@ public enum Rule {
     MOVED_LOG_IS_WHOLE("a log differs from what it was in the log directory that it has left"),
     MOVE_ENDS("a move between log directories has not ended, or has left something behind"),
     FETCH_BLOCKS_NO_LOOP("a loop has waited for the disk to serve old records"),
+    FAILURE_DENIES("a client was not denied although the authorizer has denied it or has failed"),
     HUNG_IS_REPLACED("a broker that hangs or is cut off still leads, or is in sync"),
     NO_NEEDLESS_FAILOVER("a leader or the controller has changed although no broker has failed"),
     WOKEN_LEADER_LOSES_NOTHING("a replaced leader has acknowledged a record after its return, and the record is lost"),

@@ -6,19 +6,29 @@ import io.moldau.broker.inspect.relations.Catalog;
 import io.moldau.broker.inspect.relations.Fragment;
 import io.moldau.broker.inspect.relations.Gathered;
 import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.relations.Row;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.AclImage;
+import io.moldau.broker.security.acl.AuthorizerPort;
+import io.moldau.broker.security.acl.AuthorizerPort.Caller;
+import io.moldau.broker.security.acl.AuthorizerPort.Question;
+import io.moldau.broker.security.acl.Grants;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.QueryConfig;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiKey;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.message.QueryRequest;
 import io.moldau.protocol.message.QueryResponse;
 import io.moldau.protocol.message.QueryResponse.MissingBroker;
 import io.moldau.protocol.relations.Relation;
 import io.moldau.protocol.relations.RowCodec;
 import io.moldau.protocol.relations.View;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.security.acl.AclEntry;
 import io.moldau.protocol.security.acl.AclOperation;
@@ -26,13 +36,16 @@ import io.moldau.protocol.security.acl.PatternType;
 import io.moldau.protocol.security.acl.PermissionType;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import io.moldau.protocol.security.acl.ResourceType;
+import io.moldau.sim.runtime.SimClock;
 import io.moldau.sim.runtime.Timeline;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +115,50 @@ class QueriesTest {
         QueryResponse response = ask(View.<String>named("r", "").text(column, "", name -> name), mayDescribeOpen(type));
         assertThat(RowCodec.decode(response.rows())).containsExactly(Row.of("open"));
         assertThat(response.filteredRelations()).containsExactly("r");
+    }
+
+    @Test
+    void aPluginDecidesOnTheRelationAndOnItsRows() {
+        QueryResponse response = ask(BY_TOPIC, byPlugin(name -> !name.equals("secret")), Permission.ALTER_CLUSTER);
+        assertThat(RowCodec.decode(response.rows())).containsExactly(Row.of("open"));
+
+        CompletableFuture<QueryResponse> refused = queries.answer(new QueryRequest("", 1), byPlugin(name -> false));
+        scheduler.advanceUntil(refused::isDone, 1_000);
+        assertThat(refused.join().errorCode()).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
+    }
+
+    private Access byPlugin(Predicate<String> allows) {
+        AuthorizerPort port = new AuthorizerPort() {
+            @Override
+            public CompletableFuture<Void> ready(String listener) {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public List<Boolean> authorize(Caller caller, List<Question> questions) {
+                return questions.stream()
+                        .map(question -> allows.test(question.name()))
+                        .toList();
+            }
+
+            @Override
+            public boolean authorizeAny(Caller caller, AclOperation operation, ResourceType type) {
+                return false;
+            }
+        };
+        SimClock clock = new SimClock(scheduler);
+        var caller = new AuthorizerPort.Caller(
+                Identity.ANONYMOUS,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                "L",
+                SecurityProtocol.PLAINTEXT,
+                false,
+                new RequestHeader(ApiKey.QUERY, (short) 0, 1, "c"),
+                "",
+                "");
+        return new PluginAuthorizer(
+                        new Plugin<>("key", "Class", port, lane -> scheduler.background(), clock, 500), clock, 0)
+                .accessOf(caller, new Grants());
     }
 
     @Test
