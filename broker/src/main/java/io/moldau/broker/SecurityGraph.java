@@ -1,5 +1,11 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.security.PluginAclsHandler;
+import io.moldau.broker.api.security.AskAuthorizerHandler;
+import io.moldau.broker.security.acl.AclAdminPort;
+import io.moldau.broker.security.acl.AuthorizerPort;
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.config.AuthorizerConfig;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
 import io.moldau.broker.api.security.CreateAclsHandler;
@@ -32,15 +38,22 @@ import org.jspecify.annotations.Nullable;
  * The part of a broker's graph that knows who its clients are and what they may do. It is complete before a listener
  * opens.
  *
- * @param acls null without an authorizer
+ * @param acls null without an authorizer, and if that is a plug-in
  */
-record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed tokens, List<ApiHandler<?>> handlers)
+record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, boolean hasPlugin, TokenFeed tokens, List<ApiHandler<?>> handlers)
         implements Part, SecurityView {
 
     /** Loads certificates, credentials and ACLs, and keeps the latter two current; on the controller loop. */
     static CompletableFuture<SecurityGraph> open(Configs configs, BrokerPorts ports, BrokerLifecycle membership) {
         BrokerConfig config = configs.broker().get();
-        AclFeed acls = config.authorizer().enabled() ? new AclFeed(ports.store(), config.authorizer()) : null;
+        AuthorizerConfig authorizer = config.authorizer();
+        Plugin<AuthorizerPort> plugin = ports.plugins().find(AuthorizerPort.class);
+        if (authorizer.plugin() != null && plugin == null) {
+            // Otherwise every client could do everything.
+            return CompletableFuture.failedFuture(new StartupException(
+                    AuthorizerConfig.CLASS + "=" + authorizer.plugin() + ": this broker loads no plug-ins"));
+        }
+        AclFeed acls = authorizer.enabled() && plugin == null ? new AclFeed(ports.store(), authorizer) : null;
         TokenConfig tokenConfig = TokenConfig.of(config.settings());
         TokenFeed tokens = new TokenFeed(ports.store(), tokenConfig);
         TokenWriter writer = new TokenWriter(
@@ -53,11 +66,10 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed toke
         StoredCredentials credentials = new StoredCredentials(configs.stored(), tokens, ports.clock());
         ScramUsers users = new ScramUsers(ports.store(), ports.controllerLoop(), configs.stored());
         List<ApiHandler<?>> handlers = new ArrayList<>(List.of(
-                new DescribeAclsHandler(acls),
-                new CreateAclsHandler(acls, ports.controllerLoop()),
-                new DeleteAclsHandler(acls, ports.controllerLoop()),
+                new AskAuthorizerHandler(plugin),
                 new DescribeUserScramCredentialsHandler(users),
                 new AlterUserScramCredentialsHandler(users)));
+        handlers.addAll(aclHandlers(acls, ports));
         handlers.addAll(TokenGuard.handlers(tokenConfig, tokens, writer));
         handlers.addAll(RefusedApi.all());
         return StartupSteps.inBackground(
@@ -66,7 +78,17 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed toke
                         () -> new Listeners(config, credentials, ports.security(), ports.clock()))
                 .thenCombine(
                         read(feeds, membership),
-                        (listeners, read) -> new SecurityGraph(listeners, acls, tokens, handlers));
+                        (listeners, read) -> new SecurityGraph(listeners, acls, plugin != null, tokens, handlers));
+    }
+
+    private static List<ApiHandler<?>> aclHandlers(@Nullable AclFeed acls, BrokerPorts ports) {
+        Plugin<AclAdminPort> plugin = ports.plugins().find(AclAdminPort.class);
+        return plugin != null
+                ? PluginAclsHandler.all(plugin, ports.controllerLoop())
+                : List.of(
+                        new DescribeAclsHandler(acls),
+                        new CreateAclsHandler(acls, ports.controllerLoop()),
+                        new DeleteAclsHandler(acls, ports.controllerLoop()));
     }
 
     @Override
@@ -81,7 +103,7 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, TokenFeed toke
 
     @Override
     public boolean hasHostAcls(Principal principal) {
-        return acls != null && acls.image().dependsOnHost(principal.toString());
+        return hasPlugin || (acls != null && acls.image().dependsOnHost(principal.toString()));
     }
 
     /** Starts feeds; completes when each has succeeded once. */

@@ -1,14 +1,14 @@
 package io.moldau.plugins;
 
-import java.util.Map;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The entry to this module, which the broker's process creates by reflection. */
 public final class KafkaPlugins implements Plugins {
@@ -17,7 +17,7 @@ public final class KafkaPlugins implements Plugins {
 
     private volatile Map<String, String> known = Map.of();
     private final PluginHost host = new PluginHost();
-    private final List<Adapter> adapters = List.of(new PolicyAdapter());
+    private final List<Adapter> adapters = List.of(new PolicyAdapter(), new AuthorizerAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}

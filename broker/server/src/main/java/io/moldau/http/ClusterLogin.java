@@ -87,8 +87,8 @@ final class ClusterLogin implements Login {
         if (!admitsHostAcls && broker.get().hasHostAcls(principal)) {
             throw new HttpException(
                     HttpResponseStatus.FORBIDDEN,
-                    "an ACL for " + principal + " names a host, and brokers would see the address of the console"
-                            + " instead of yours; moldau.http.login.host.acls.enable=true accepts that");
+                    "an ACL for " + principal + " names a host, or the authorizer is a plug-in, and brokers would see"
+                            + " the address of the console instead of yours; moldau.http.login.host.acls.enable=true accepts that");
         }
     }
 

@@ -13,6 +13,6 @@ public interface SecurityView {
     /** The principal of a client that presents the delegation token with this id; empty if there is no such token. */
     Optional<Principal> ownerOfToken(String id);
 
-    /** Whether the ACLs may treat a principal differently from one address to another. */
+    /** Whether the ACLs may treat a principal differently from one address to another, as any plug-in may. */
     boolean hasHostAcls(Principal principal);
 }

@@ -14,7 +14,6 @@ class AuthorizerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "authorizer.class.name, com.example.Authorizer",
         "authorizer.zookeeper.url, other:2181",
         "super.users, admin",
         "allow.everyone.if.no.acl.found, yes"
@@ -29,6 +28,12 @@ class AuthorizerConfigTest {
     void semicolonsSeparateSuperUsers() {
         assertThat(with("super.users", "User:CN=a,O=b; User:c;"))
                 .isEqualTo(new AuthorizerConfig(true, Set.of("User:CN=a,O=b", "User:c"), false));
+    }
+
+    @Test
+    void anotherClassIsAPlugin() {
+        assertThat(with("authorizer.class.name", "com.example.Authorizer"))
+                .isEqualTo(new AuthorizerConfig(true, Set.of(), false, "com.example.Authorizer"));
     }
 
     private static AuthorizerConfig with(String key, String value) {

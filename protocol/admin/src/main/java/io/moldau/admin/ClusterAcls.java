@@ -1,5 +1,13 @@
 package io.moldau.admin;
 
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.message.AskAuthorizerResponse.AuthorizerAnswer;
+import io.moldau.protocol.message.AskAuthorizerRequest.AuthorizerQuestion;
+import io.moldau.protocol.message.AskAuthorizerResponse;
+import io.moldau.protocol.message.AskAuthorizerRequest;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.moldau.protocol.message.CreateAclsRequest;
 import io.moldau.protocol.message.CreateAclsRequest.AclCreation;
 import io.moldau.protocol.message.CreateAclsResponse;
@@ -101,6 +109,31 @@ final class ClusterAcls implements AclAdmin {
                         .flatMap(each -> each.matchingAcls().stream())
                         .map(ClusterAcls::toBinding)
                         .toList());
+    }
+
+    @Override
+    public CompletableFuture<Optional<AuthorizerAnswers>> askPlugin(
+            String principal, @Nullable String host, List<AuthorizerAnswers.Asked> questions) {
+        AskAuthorizerRequest request = new AskAuthorizerRequest(
+                principal,
+                host,
+                questions.stream()
+                        .map(each -> new AuthorizerQuestion(
+                                each.type().code(), each.name(), each.operation().code()))
+                        .toList());
+        return router.sendToAny(request, AskAuthorizerResponse.class)
+                .thenApply(ClusterAcls::toAnswers)
+                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof ApiException refused
+                                && refused.error() == ErrorCode.UNSUPPORTED_VERSION
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static Optional<AuthorizerAnswers> toAnswers(AskAuthorizerResponse response) {
+        ResponseErrors.check(response.errorCode(), response.errorMessage());
+        List<Boolean> allowed =
+                response.answers().stream().map(AuthorizerAnswer::allowed).toList();
+        return Optional.ofNullable(response.authorizer()).map(name -> new AuthorizerAnswers(name, allowed));
     }
 
     private static AclBinding toBinding(DeleteAclsMatchingAcl acl) {

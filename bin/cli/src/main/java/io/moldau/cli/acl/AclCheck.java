@@ -1,5 +1,7 @@
 package io.moldau.cli.acl;
 
+import io.moldau.admin.AuthorizerAnswers.Asked;
+import java.util.Optional;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
@@ -31,7 +33,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code moldau acl test}. Decides with the brokers' own code, from the ACLs and the settings of the controller. */
+/**
+ * {@code moldau acl test}. Asks the authorizer if that is a plug-in. Otherwise decides with the brokers' own code, from
+ * the ACLs and the settings of the controller.
+ */
 @Command(
         description = {
             "Says whether a user may perform operations, and which rule says so. Fails if one is denied.",
@@ -42,7 +47,7 @@ public final class AclCheck extends AdminCommand {
     @Option(names = "--user", paramLabel = "<name>", required = true, description = "The user")
     private String user = "";
 
-    @Option(names = "--host", paramLabel = "<address>", description = "Its IP address (default: one that no ACL names)")
+    @Option(names = "--host", paramLabel = "<address>", description = "Its IP address (default: one that no ACL names; for a plug-in, yours)")
     private String host = AclEntry.ANY_HOST;
 
     @Mixin
@@ -61,31 +66,50 @@ public final class AclCheck extends AdminCommand {
 
     @Override
     protected void run(Admin admin, Console console) {
-
-        List<ResourcePattern> tested = resources.required(PatternType.LITERAL);
         String principal = AclText.principal(user);
-        AclImage image = image(admin, console);
+        List<Asked> questions = questions();
+        List<Verdict> verdicts = askPlugin(admin, principal, questions)
+                .orElseGet(() -> decide(image(admin, console), principal, questions));
         Listing listing = new Listing("resource", "name", "operation", "allowed", "rule");
-        boolean allAllowed = true;
-        for (ResourcePattern resource : tested) {
+        for (int i = 0; i < questions.size(); i++) {
+            Asked asked = questions.get(i);
+            Verdict verdict = verdicts.get(i);
+            listing.row(
+                    asked.type().title(), asked.name(), asked.operation().title(), verdict.isAllowed(), verdict.rule());
+        }
+        listing.print(format.format(), console.out());
+        if (!verdicts.stream().allMatch(Verdict::isAllowed)) {
+            throw new Failure("an operation is denied to " + principal);
+        }
+    }
+
+    private record Verdict(boolean isAllowed, String rule) {}
+
+    private List<Asked> questions() {
+        List<Asked> questions = new ArrayList<>();
+        for (ResourcePattern resource : resources.required(PatternType.LITERAL)) {
             Set<AclOperation> named = operations.requiredOn(resource.type());
             for (AclOperation operation :
                     named.contains(AclOperation.ALL) ? resource.type().operations() : named) {
-                AclDecision decision =
-                        image.decide(principal, AclText.host(host), operation, resource.type(), resource.name());
-                listing.row(
-                        resource.type().title(),
-                        resource.name(),
-                        operation.title(),
-                        decision.isAllowed(),
-                        rule(decision));
-                allAllowed &= decision.isAllowed();
+                questions.add(new Asked(resource.type(), resource.name(), operation));
             }
         }
-        listing.print(format.format(), console.out());
-        if (!allAllowed) {
-            throw new Failure("an operation is denied to " + principal);
-        }
+        return questions;
+    }
+
+    private Optional<List<Verdict>> askPlugin(Admin admin, String principal, List<Asked> questions) {
+        String address = host.equals(AclEntry.ANY_HOST) ? null : AclText.host(host);
+        return Futures.await(admin.acls().askPlugin(principal, address, questions))
+                .map(answers -> answers.allowed().stream()
+                        .map(isAllowed -> new Verdict(isAllowed, answers.authorizer()))
+                        .toList());
+    }
+
+    private List<Verdict> decide(AclImage image, String principal, List<Asked> questions) {
+        return questions.stream()
+                .map(asked -> image.decide(principal, AclText.host(host), asked.operation(), asked.type(), asked.name()))
+                .map(decision -> new Verdict(decision.isAllowed(), rule(decision)))
+                .toList();
     }
 
     private AclImage image(Admin admin, Console console) {
@@ -119,6 +143,11 @@ public final class AclCheck extends AdminCommand {
                 throw e;
             }
             unknown.addAll(keys);
+        }
+        String authorizer = known.getOrDefault(AuthorizerConfig.CLASS, "");
+        if (AuthorizerConfig.isPlugin(authorizer)) {
+            console.err()
+                    .println("The broker cannot ask " + authorizer + ", which may decide otherwise than its ACLs.");
         }
         unknown.forEach(
                 key -> console.err().println("The broker does not disclose " + key + ", which may allow more."));

@@ -28,6 +28,13 @@ class AclCommandsTest {
     }
 
     @Test
+    void aTestWarnsOfAPluginThatTheBrokerCannotAsk() {
+        admin.configs.of(ConfigResource.broker(1)).put("authorizer.class.name", "com.example.Authorizer");
+
+        assertThat(run(1, AclCheck::new, "--user alice --cluster")).contains("cannot ask com.example.Authorizer");
+    }
+
+    @Test
     void aTestNamesTheRuleThatDecides() {
         admin.configs.of(ConfigResource.broker(1)).put("super.users", "User:root; User:admin");
         run(0, AclAdd::new, "--user alice --consumer --topic shop- --group shop- --prefix");

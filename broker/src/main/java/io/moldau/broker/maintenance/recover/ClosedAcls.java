@@ -30,7 +30,9 @@ final class ClosedAcls {
             return;
         }
         boolean areLost = isFromDisks && !hasAcls(draft);
-        if (areLost && authorizer.superUsers().isEmpty()) {
+        if (areLost && authorizer.plugin() != null) {
+            draft.notes.add("If " + authorizer.plugin() + " keeps its ACLs in ZooKeeper, they are lost.");
+        } else if (areLost && authorizer.superUsers().isEmpty()) {
             throw new RecoveryException("the ACLs are lost, and without them neither a broker nor an administrator may"
                     + " do anything: first name their principals in super.users of every broker");
         } else if (areLost) {

@@ -163,6 +163,7 @@ public final class ApiPermissions {
                     DESCRIBE_LOG_DIRS,
                     DESCRIBE_QUORUM,
                     DESCRIBE_ACLS,
+                    ASK_AUTHORIZER,
                     DESCRIBE_USER_SCRAM_CREDENTIALS,
                     DESCRIBE_BROKER,
                     DESCRIBE_COORDINATORS -> requires(DESCRIBE_CLUSTER);
