@@ -33,7 +33,7 @@ class WrongListenerTest {
         "SSL, '', as a listener without TLS does, PLAINTEXT or SASL_PLAINTEXT"
     })
     void theMessageSaysWhatHasAnswered(String protocol, String answer, String peer, String advice) throws IOException {
-        try (ServerSocket port = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket port = new ServerSocket(0, 8, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
                 Admin admin = ClusterAdmin.of(ClientConfig.of(Map.of(
                         "bootstrap.servers", "127.0.0.1:" + port.getLocalPort(), "security.protocol", protocol)))) {
             new Thread(() -> serve(port, answer)).start();

@@ -272,7 +272,7 @@ class HttpPortTest {
         }
 
         assertThat(all).filteredOn(channel -> !channel.isOpen()).containsExactly(all.get(16));
-        all.forEach(EmbeddedChannel::close);
+        all.forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 
     private static EmbeddedChannel connection(PortLimits limits) {

@@ -77,9 +77,10 @@ class ProduceTest {
                 .isEqualTo(1);
 
         assertThat(written(0)).extracting(r -> text(r.key())).containsExactly("a", "b");
-        assertThat(console.err())
-                .isEqualTo("moldau: standard input, line 4 has no key separator ':'\n"
-                        + "2 records of the lines before it are stored; nothing from this line on\n");
+        assertThat(console.err()).isEqualTo("""
+                        moldau: standard input, line 4 has no key separator ':'
+                        2 records of the lines before it are stored; nothing from this line on
+                        """);
     }
 
     @Test

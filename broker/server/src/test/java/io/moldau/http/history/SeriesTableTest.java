@@ -72,8 +72,8 @@ class SeriesTableTest {
     void tenThousandTopicsWithThreeGroupsEachFit() {
         Map<Series, Double> values = new LinkedHashMap<>();
         for (int topic = 0; topic < 10_000; topic++) {
-            for (int each = 0; each < 3; each++) {
-                values.put(Series.ofTopic(Measure.values()[each], "department.topic-" + topic), 1.0);
+            for (Measure each : List.of(Measure.values()).subList(0, 3)) {
+                values.put(Series.ofTopic(each, "department.topic-" + topic), 1.0);
                 values.put(Series.ofGroup("application-" + each, "department.topic-" + topic), 1.0);
             }
         }
