@@ -16,6 +16,7 @@ import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
+import io.moldau.broker.network.authentication.ListenerPlugins;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.security.credentials.BrokerUsers;
 import io.moldau.config.BrokerConfig;
@@ -67,9 +68,10 @@ final class QuorumGraph implements Part {
         this.ports = ports;
         this.clusterId =
                 BrokerIdentity.read(ports.disks(), config.brokerId(), null).clusterId();
-        this.users = new BrokerUsers(config, ports.security());
+        ListenerPlugins plugins = new ListenerPlugins(ports.security(), ports.plugins(), false);
+        this.users = new BrokerUsers(config, plugins);
         this.listeners = new Listeners(
-                config, List.of(config.network().interBroker().orElseThrow()), users, ports.security(), ports.clock());
+                config, List.of(config.network().interBroker().orElseThrow()), users, plugins, ports.clock());
         RpcOptions options = new RpcOptions(
                 QuorumOnly.CLIENT_ID,
                 DIAL_TIMEOUT_MS,

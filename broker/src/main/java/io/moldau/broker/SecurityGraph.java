@@ -14,6 +14,7 @@ import io.moldau.broker.api.security.DescribeAclsHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.api.security.TokenGuard;
+import io.moldau.broker.network.authentication.ListenerPlugins;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.security.acl.AclFeed;
@@ -75,7 +76,12 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, boolean hasPlu
         return StartupSteps.inBackground(
                         ports.background(),
                         ports.controllerLoop(),
-                        () -> new Listeners(config, credentials, ports.security(), ports.clock()))
+                        () -> new Listeners(
+                                config,
+                                config.network().listeners(),
+                                credentials,
+                                new ListenerPlugins(ports.security(), ports.plugins(), false),
+                                ports.clock()))
                 .thenCombine(
                         read(feeds, membership),
                         (listeners, read) -> new SecurityGraph(listeners, acls, plugin != null, tokens, handlers));

@@ -1,5 +1,6 @@
 package io.moldau.plugins;
 
+import io.moldau.broker.plugin.AuthenticationPlugins;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
@@ -17,7 +18,8 @@ public final class KafkaPlugins implements Plugins {
 
     private volatile Map<String, String> known = Map.of();
     private final PluginHost host = new PluginHost();
-    private final List<Adapter> adapters = List.of(new PolicyAdapter(), new AuthorizerAdapter());
+    private final AuthenticationAdapter authentication = new AuthenticationAdapter(host);
+    private final List<Adapter> adapters = List.of(authentication, new PolicyAdapter(), new AuthorizerAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}
@@ -25,6 +27,11 @@ public final class KafkaPlugins implements Plugins {
     @Override
     public List<Plugin<?>> all() {
         return host.plugins();
+    }
+
+    @Override
+    public AuthenticationPlugins authentication() {
+        return authentication;
     }
 
     @Override

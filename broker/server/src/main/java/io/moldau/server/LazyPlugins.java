@@ -1,19 +1,20 @@
 package io.moldau.server;
 
-import io.moldau.config.ConfigException;
-import io.moldau.protocol.runtime.Background;
-import io.moldau.protocol.runtime.system.BackgroundThreads;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.moldau.broker.plugin.AuthenticationPlugins;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.PluginConfig;
+import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.system.BackgroundThreads;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads the module of plug-ins when a setting first names one: in the properties file, among the stored settings, or in a
@@ -86,6 +87,15 @@ final class LazyPlugins implements Plugins {
         loaded.reconfigure(config);
     }
 
+    /** A login module in a JAAS file shows in no setting. */
+    @Override
+    public @Nullable AuthenticationPlugins authentication() {
+        if (loaded == NONE) {
+            load();
+        }
+        return loaded.authentication();
+    }
+
     @Override
     public void close() {
         loaded.close();
@@ -98,6 +108,12 @@ final class LazyPlugins implements Plugins {
 
     private synchronized void loadFor(BrokerConfig config) {
         if (loaded == NONE && PluginConfig.of(config.settings()).isNeeded()) {
+            load();
+        }
+    }
+
+    private synchronized void load() {
+        if (loaded == NONE) {
             loaded = module.get();
             missed.accept(loaded);
         }

@@ -1,5 +1,7 @@
 package io.moldau.broker.network;
 
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.plugin.PrincipalPort;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.LogSafe;
@@ -16,6 +18,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +56,12 @@ final class Authenticator implements RequestHandler {
     private @Nullable Connection connection;
     private @Nullable SaslSession sasl;
     private Loop.Timer deadline = () -> {};
+    private Runnable resume = () -> {};
     private int frames;
+
+    /** Set while the principal builder names a client without SASL, whose frames wait. */
+    private boolean isBeingNamed;
+
     private volatile @Nullable Identity identity;
 
     Authenticator(Listener listener, InetSocketAddress peer) {
@@ -64,15 +72,27 @@ final class Authenticator implements RequestHandler {
     /** @param resume makes the connection check {@link #acceptsFrame} again */
     void onOpen(Connection opened, Runnable resume) {
         connection = opened;
+        this.resume = resume;
         LOG.debug("{} connected to {}", peer, listener.metrics().listener());
         ListenerSecurity security = listener.security();
         if (security.protocol() == SecurityProtocol.PLAINTEXT) {
-            onAuthenticated(Identity.ANONYMOUS);
+            if (security.builder() == null) {
+                onAuthenticated(Identity.ANONYMOUS);
+            } else {
+                name(security.builder(), opened, null, null);
+            }
             return;
         }
         if (security.protocol().hasSasl()) {
             sasl = new SaslSession(
-                    security, opened, this::budget, listener.clock(), this::onAuthenticated, this::onRefused, resume);
+                    security,
+                    opened,
+                    peer.getAddress(),
+                    this::budget,
+                    listener.clock(),
+                    this::onAuthenticated,
+                    this::onRefused,
+                    resume);
         }
         opened.limitFrames(security.limits().maxFrameBytes(), listener.unauthenticated());
         listener.unauthenticated().add(peer.getAddress(), displace);
@@ -82,8 +102,16 @@ final class Authenticator implements RequestHandler {
     }
 
     /** The TLS handshake is complete. With SASL, the certificate does not name the user. */
-    void onHandshake(@Nullable X500Principal subject) {
+    void onHandshake(@Nullable X500Principal subject, SSLSession session) {
+        if (sasl != null) {
+            sasl.onTlsHandshake(session);
+        }
         if (sasl != null || connection == null) {
+            return;
+        }
+        Plugin<PrincipalPort> builder = listener.security().builder();
+        if (builder != null) {
+            name(builder, connection, subject, session);
             return;
         }
         Optional<Principal> user = subject == null
@@ -97,14 +125,45 @@ final class Authenticator implements RequestHandler {
         }
     }
 
+    /** The client has passed all checks, so the plug-in's deadline replaces the limits on those who have not. */
+    private void name(
+            Plugin<PrincipalPort> builder,
+            Connection named,
+            @Nullable X500Principal subject,
+            @Nullable SSLSession tls) {
+        isBeingNamed = true;
+        liftLimits(named);
+        resume.run();
+        var client = new PrincipalPort.Client(peer.getAddress(), tls, null);
+        String lane = subject == null ? peer.getAddress().getHostAddress() : subject.getName();
+        builder.call(lane, port -> port.build(client), named.loop(), (built, failure) -> {
+            if (connection == null) {
+                return;
+            }
+            if (built == null) {
+                onRefused(new AuthenticationException(builder + " has not named the client", failure));
+                named.close();
+            } else {
+                identity = built;
+                isBeingNamed = false;
+                count(ConnectionMetric.AUTHENTICATED);
+                resume.run();
+            }
+        });
+    }
+
+    private void liftLimits(Connection limited) {
+        stopWaiting();
+        limited.limitFrames(
+                listener.options().maxFrameBytes(), listener.options().budget());
+    }
+
     private void onAuthenticated(Identity authenticated) {
         boolean isFirst = identity == null;
         identity = authenticated;
         count(isFirst ? ConnectionMetric.AUTHENTICATED : ConnectionMetric.REAUTHENTICATED);
         if (isFirst && connection != null) {
-            stopWaiting();
-            connection.limitFrames(
-                    listener.options().maxFrameBytes(), listener.options().budget());
+            liftLimits(connection);
         }
     }
 
@@ -137,14 +196,14 @@ final class Authenticator implements RequestHandler {
 
     /** The budget of the connection's frames; it changes only while the connection holds none. */
     FrameBudget budget() {
-        return identity == null
+        return identity == null && !isBeingNamed
                 ? listener.unauthenticated()
                 : listener.options().budget();
     }
 
     /** Whether the connection may read a frame while it has this many requests without a sent response. */
     boolean acceptsFrame(int unanswered) {
-        return identity != null || (unanswered == 0 && (sasl == null || !sasl.isEvaluating()));
+        return identity != null || (unanswered == 0 && !isBeingNamed && (sasl == null || !sasl.isEvaluating()));
     }
 
     /** Consumes and releases a frame that is a raw SASL message or exceeds the frame count; otherwise returns false. */

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -155,8 +156,8 @@ final class ClientConnection implements ConnectionHandler {
     }
 
     @Override
-    public void onHandshake(@Nullable X500Principal subject) {
-        authenticator.onHandshake(subject);
+    public void onHandshake(@Nullable X500Principal subject, SSLSession session) {
+        authenticator.onHandshake(subject, session);
     }
 
     @Override

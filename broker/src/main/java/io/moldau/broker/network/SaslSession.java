@@ -1,6 +1,8 @@
 package io.moldau.broker.network;
 
 import io.moldau.broker.network.ListenerSecurity.Mechanism;
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.plugin.PrincipalPort;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.RequestHeader;
@@ -14,18 +16,22 @@ import io.moldau.protocol.message.SaslHandshakeResponse;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.Identity;
+import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.security.ServerMechanism;
 import io.moldau.protocol.security.ServerMechanism.Step;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.FrameBudget;
 import io.moldau.protocol.wire.InvalidFrameException;
 import io.netty.buffer.ByteBuf;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +54,8 @@ final class SaslSession {
 
     private record Initial() implements State {}
 
-    private record Exchanging(Mechanism mechanism, ServerMechanism.Exchange exchange, boolean isRaw) implements State {}
+    private record Exchanging(String name, Mechanism mechanism, ServerMechanism.Exchange exchange, boolean isRaw)
+            implements State {}
 
     /** A message is being evaluated, or its refusal delayed. */
     private record Evaluating() implements State {}
@@ -58,8 +65,20 @@ final class SaslSession {
 
     private record Closed() implements State {}
 
+    /** A step or a refusal; as a value, wrong credentials do not count among the errors of a plug-in. */
+    private record Verdict(@Nullable Step step, @Nullable AuthenticationException refusal) {
+        static Verdict of(ServerMechanism.Exchange exchange, byte[] message) {
+            try {
+                return new Verdict(exchange.evaluate(message), null);
+            } catch (AuthenticationException e) {
+                return new Verdict(null, e);
+            }
+        }
+    }
+
     private final ListenerSecurity security;
     private final Connection connection;
+    private final InetAddress address;
     private final Supplier<FrameBudget> budget;
     private final Clock clock;
     private final Consumer<Identity> onAuthenticated;
@@ -67,6 +86,10 @@ final class SaslSession {
     private final Runnable onRawAnswer;
     private State state = new Initial();
     private boolean knowsVersions;
+    private @Nullable SSLSession tls;
+
+    /** Where plug-ins run for the present exchange; null before its first message. */
+    private @Nullable String lane;
 
     /** The session that the client renews; null during its first authentication. */
     private @Nullable Authenticated renewed;
@@ -75,6 +98,7 @@ final class SaslSession {
     SaslSession(
             ListenerSecurity security,
             Connection connection,
+            InetAddress address,
             Supplier<FrameBudget> budget,
             Clock clock,
             Consumer<Identity> onAuthenticated,
@@ -82,11 +106,16 @@ final class SaslSession {
             Runnable onRawAnswer) {
         this.security = security;
         this.connection = connection;
+        this.address = address;
         this.budget = budget;
         this.clock = clock;
         this.onAuthenticated = onAuthenticated;
         this.onRefused = onRefused;
         this.onRawAnswer = onRawAnswer;
+    }
+
+    void onTlsHandshake(SSLSession session) {
+        tls = session;
     }
 
     /** Whether the client may send other requests now. */
@@ -107,7 +136,7 @@ final class SaslSession {
     void onFirstFrame(ByteBuf frame) {
         Mechanism mechanism = security.mechanisms().get(GSSAPI);
         if (mechanism != null && frame.isReadable() && frame.getByte(frame.readerIndex()) == GSSAPI_TAG) {
-            state = new Exchanging(mechanism, mechanism.server().begin(), true);
+            state = new Exchanging(GSSAPI, mechanism, mechanism.server().begin(), true);
         }
     }
 
@@ -195,7 +224,8 @@ final class SaslSession {
                     new AuthenticationException("sasl.enabled.mechanisms lacks " + name),
                     refusal -> respond.accept(refusal.errorCode()));
         } else {
-            state = new Exchanging(mechanism, mechanism.server().begin(), isRaw);
+            lane = null;
+            state = new Exchanging(name, mechanism, mechanism.server().begin(), isRaw);
             respond.accept(ErrorCode.NONE.code());
         }
     }
@@ -236,20 +266,74 @@ final class SaslSession {
             closeUnchecked(new RejectedExecutionException("too many large messages wait"));
             return;
         }
+        Plugin<?> plugin = exchanging.mechanism().plugin();
         BiConsumer<@Nullable Step, @Nullable Throwable> done = (step, error) -> {
             memory.release(message.length);
             if (state instanceof Closed) {
                 return;
             }
             if (step != null) {
-                onStep(exchanging, step, respond);
+                name(exchanging, step, respond);
             } else if (error instanceof AuthenticationException refusal) {
                 refuse(ErrorCode.SASL_AUTHENTICATION_FAILED, refusal, respond);
+            } else if (plugin != null) {
+                onPluginFailed(error, respond);
             } else {
                 closeUnchecked(error);
             }
         };
-        exchanging.mechanism().threads().run(() -> exchanging.exchange().evaluate(message), connection.loop(), done);
+        if (plugin == null) {
+            exchanging
+                    .mechanism()
+                    .threads()
+                    .run(() -> exchanging.exchange().evaluate(message), connection.loop(), done);
+            return;
+        }
+        if (lane == null) {
+            lane = ClaimedUser.of(exchanging.name(), message)
+                    .map(user -> Principal.user(user).toString())
+                    .orElseGet(address::getHostAddress);
+        }
+        plugin.call(
+                lane,
+                port -> Verdict.of(exchanging.exchange(), message),
+                connection.loop(),
+                (verdict, failure) -> done.accept(
+                        verdict == null ? null : verdict.step(), verdict == null ? failure : verdict.refusal()));
+    }
+
+    /** Lets the principal builder, if there is one, name the client after its last message. */
+    private void name(Exchanging exchanging, Step step, Consumer<SaslAuthenticateResponse> respond) {
+        Plugin<PrincipalPort> builder = security.builder();
+        Identity found = step.identity();
+        if (builder == null || found == null) {
+            onStep(exchanging, step, respond);
+            return;
+        }
+        var client = new PrincipalPort.Client(
+                address, tls, new PrincipalPort.Sasl(exchanging.name(), exchanging.exchange(), found));
+        builder.call(found.principal().toString(), port -> port.build(client), connection.loop(), (built, failure) -> {
+            if (state instanceof Closed) {
+                return;
+            }
+            if (built == null) {
+                onPluginFailed(failure, respond);
+            } else {
+                onStep(exchanging, new Step(step.challenge(), built), respond);
+            }
+        });
+    }
+
+    /** What a plug-in throws may name its servers and secrets, so only the log has it. */
+    private void onPluginFailed(@Nullable Throwable cause, Consumer<SaslAuthenticateResponse> respond) {
+        if (cause instanceof TimeoutException || cause instanceof RejectedExecutionException) {
+            closeUnchecked(cause);
+        } else {
+            refuse(
+                    ErrorCode.SASL_AUTHENTICATION_FAILED,
+                    new AuthenticationException("Authentication failed: the credentials could not be verified", cause),
+                    respond);
+        }
     }
 
     /** Not the fault of the credentials: a client gives up after a refusal, but not after a lost connection. */

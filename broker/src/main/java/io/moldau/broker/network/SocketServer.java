@@ -118,7 +118,7 @@ public final class SocketServer {
     /**
      * Binds every listener; connections are accepted from now on. Blocks: not for loops.
      *
-     * @param secured by name, every listener whose protocol is not PLAINTEXT
+     * @param secured by name, every listener whose protocol is not PLAINTEXT, or that has a principal builder
      * @throws java.io.UncheckedIOException if an address cannot be bound; the others of these listeners are closed again
      */
     public void start(Map<String, ListenerSecurity> secured) {
@@ -130,7 +130,7 @@ public final class SocketServer {
         try {
             for (Endpoint endpoint : listeners) {
                 ListenerSecurity security = endpoint.security() == SecurityProtocol.PLAINTEXT
-                        ? ListenerSecurity.PLAINTEXT
+                        ? secured.getOrDefault(endpoint.listener(), ListenerSecurity.PLAINTEXT)
                         : Objects.requireNonNull(secured.get(endpoint.listener()));
                 ConnectionOptions options = new ConnectionOptions(
                         config.maxRequestBytes(),

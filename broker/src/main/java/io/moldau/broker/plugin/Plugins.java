@@ -1,8 +1,8 @@
 package io.moldau.broker.plugin;
 
-import io.moldau.protocol.runtime.Background;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.protocol.runtime.Background;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +64,11 @@ public interface Plugins extends AutoCloseable {
 
     /** Tells the plug-ins of the settings in force, and logs their failures. Blocks for a bounded time. */
     default void reconfigure(BrokerConfig config) {}
+
+    /** Creates the plug-ins of listeners; null where none can be loaded. Blocks: it may load the module. */
+    default @Nullable AuthenticationPlugins authentication() {
+        return null;
+    }
 
     /** Closes the plug-ins, after the broker has stopped. Blocks for a bounded time. */
     @Override

@@ -25,6 +25,11 @@ public record PluginConfig(List<Named> classes, int timeoutMs, int threads, int 
 
     private static final List<Kind> KINDS = List.of(
             // One line for each key.
+            new Kind(AuthenticationClasses.BUILDER, AuthenticationClasses.BUILT_IN),
+            new Kind(AuthenticationClasses.SERVER_HANDLER, AuthenticationClasses.BUILT_IN),
+            new Kind(AuthenticationClasses.LOGIN_HANDLER, AuthenticationClasses.BUILT_IN),
+            new Kind(AuthenticationClasses.LOGIN, AuthenticationClasses.BUILT_IN),
+            new Kind(AuthenticationClasses.CLIENT_HANDLER, AuthenticationClasses.BUILT_IN),
             new Kind("create.topic.policy.class.name", List.of()),
             new Kind("alter.config.policy.class.name", List.of()),
             new Kind("authorizer.class.name", AuthorizerConfig.CLASSES));

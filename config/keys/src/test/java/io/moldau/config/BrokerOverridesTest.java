@@ -131,7 +131,7 @@ class BrokerOverridesTest {
             listener.name.x.ssl.principal.mapping.rules | DEFAULT | false |
             listener.name.x.ssl.principal.mapping.rules | DEFAULT | true  | listener.name.x.ssl.principal.mapping.rules: applies to a single broker
             ssl.principal.mapping.rules       | DEFAULT | false | ssl.principal.mapping.rules: a change takes a restart
-            principal.builder.class           | x    | false | principal.builder.class=x: Moldau loads no plug-ins
+            principal.builder.class           | x    | false |
             listener.name.x.ssl.protocol      | x    | true  | listener.name.x.ssl.protocol: applies to a single broker
             """)
     void refusesSettingsThatAreNotDynamic(String name, String value, boolean forAll, String problem) {

@@ -16,6 +16,15 @@ public interface ServerMechanism {
          * @throws AuthenticationException if the client is refused
          */
         Step evaluate(byte[] response) throws AuthenticationException;
+
+        /**
+         * What a principal builder may see of a complete exchange beside the identity.
+         *
+         * @return a {@code javax.security.sasl.SaslServer}, an {@link AccessToken}, or null
+         */
+        default @Nullable Object evidence() {
+            return null;
+        }
     }
 
     /**

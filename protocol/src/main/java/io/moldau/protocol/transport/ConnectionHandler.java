@@ -1,6 +1,7 @@
 package io.moldau.protocol.transport;
 
 import io.netty.buffer.ByteBuf;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,11 @@ public interface ConnectionHandler {
      * @param subject of the peer's verified certificate; null if it has presented none
      */
     default void onHandshake(@Nullable X500Principal subject) {}
+
+    /** The same with the session, which other threads may read; the transport calls this one. */
+    default void onHandshake(@Nullable X500Principal subject, SSLSession session) {
+        onHandshake(subject);
+    }
 
     /**
      * A complete frame arrived.

@@ -1,6 +1,8 @@
 package io.moldau.broker.network.authentication;
 
 import io.moldau.broker.network.ListenerSecurity;
+import io.moldau.broker.plugin.Plugins;
+import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
@@ -11,6 +13,7 @@ import io.moldau.config.SslConfig;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ClientSecurity;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.SecurityPort;
@@ -43,6 +46,7 @@ public final class Listeners {
 
     private final ScramCredentials credentials;
     private final SecurityPort port;
+    private final ListenerPlugins plugins;
     private final Clock clock;
     private final Map<String, ListenerSecurity> listeners = new ConcurrentHashMap<>();
     private final Map<Endpoint, ListenerCertificates> certificates =
@@ -70,15 +74,26 @@ public final class Listeners {
             ScramCredentials credentials,
             SecurityPort port,
             Clock clock) {
+        this(config, endpoints, credentials, new ListenerPlugins(port, Plugins.NONE, false), clock);
+    }
+
+    /** The same with plug-ins; the other constructors refuse settings that name one. */
+    public Listeners(
+            BrokerConfig config,
+            List<Endpoint> endpoints,
+            ScramCredentials credentials,
+            ListenerPlugins plugins,
+            Clock clock) {
         this.credentials = credentials;
-        this.port = port;
+        this.port = plugins.port();
+        this.plugins = plugins;
         this.clock = clock;
         this.encrypted = config;
         this.decrypted = decrypt(config);
         decrypted.requireSupported();
         List<String> problems = new ArrayList<>();
         for (Endpoint endpoint : endpoints) {
-            if (endpoint.security() != SecurityProtocol.PLAINTEXT) {
+            if (endpoint.security() != SecurityProtocol.PLAINTEXT || hasBuilder(endpoint)) {
                 boolean isInterBroker =
                         endpoint.listener().equals(config.network().interBrokerListener());
                 problems.addAll(problemsOf(() -> naming(endpoint, () -> load(endpoint, isInterBroker))));
@@ -87,6 +102,11 @@ public final class Listeners {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
+    }
+
+    private boolean hasBuilder(Endpoint endpoint) {
+        return AuthenticationClasses.plugIn(decrypted.ofListener(endpoint.listener()), AuthenticationClasses.BUILDER)
+                != null;
     }
 
     private static Settings decrypt(BrokerConfig config) {
@@ -125,13 +145,14 @@ public final class Listeners {
         boolean hasSasl = endpoint.security().hasSasl();
         Map<String, ListenerSecurity.Mechanism> mechanisms = new LinkedHashMap<>();
         if (hasSasl) {
-            port.serverMechanisms(decrypted, name, credentials)
-                    .forEach((mechanism, server) -> mechanisms.put(
+            plugins.mechanisms(encrypted, decrypted, name, credentials)
+                    .forEach((mechanism, served) -> mechanisms.put(
                             mechanism,
                             new ListenerSecurity.Mechanism(
-                                    server,
+                                    served.server(),
                                     port.waitingThreads("sasl-" + name),
-                                    decrypted.ofListener(name, mechanism).getLong("connections.max.reauth.ms"))));
+                                    decrypted.ofListener(name, mechanism).getLong("connections.max.reauth.ms"),
+                                    served.plugin())));
         }
         Settings own = decrypted.ofListener(name);
         var limits = new ListenerSecurity.Limits(
@@ -139,18 +160,24 @@ public final class Listeners {
                 own.getLong("moldau.authentication.timeout.ms"),
                 own.getLong("connection.failed.authentication.delay.ms"));
         var rules = new SslPrincipalRules(own.getString("ssl.principal.mapping.rules"));
-        listeners.put(name, new ListenerSecurity(endpoint.security(), tls, rules, mechanisms, limits));
+        listeners.put(
+                name,
+                new ListenerSecurity(
+                        endpoint.security(),
+                        tls,
+                        rules,
+                        mechanisms,
+                        limits,
+                        plugins.builder(encrypted, decrypted, endpoint)));
         if (isInterBroker) {
+            ClientMechanism login = hasSasl ? plugins.interBroker(encrypted, decrypted, name) : null;
             interBroker = new ClientSecurity(
                     tls == null ? null : new Tls(tls.context(), port.computingThreads("tls-client")),
-                    hasSasl
-                            ? new ClientSecurity.Sasl(
-                                    port.interBrokerMechanism(decrypted, name), port.waitingThreads("sasl-client"))
-                            : null);
+                    login == null ? null : new ClientSecurity.Sasl(login, port.waitingThreads("sasl-client")));
         }
     }
 
-    /** The listeners with TLS or SASL, by name. */
+    /** The listeners with TLS, SASL or a principal builder, by name. */
     public Map<String, ListenerSecurity> secured() {
         return Collections.unmodifiableMap(listeners);
     }
@@ -162,7 +189,7 @@ public final class Listeners {
 
     /** Loads further listeners with the same credentials. Blocks. */
     public Listeners load(BrokerConfig config, List<Endpoint> endpoints) {
-        return new Listeners(config, endpoints, credentials, port, clock);
+        return new Listeners(config, endpoints, credentials, plugins, clock);
     }
 
     /** Forgets the closed listeners, and takes over the opened ones. Brokers use none of them. */
@@ -227,13 +254,18 @@ public final class Listeners {
      * @throws ConfigException with the problems that the change adds
      */
     void verifyNextStart(BrokerConfig before, BrokerConfig after) {
-        List<String> added = new ArrayList<>(problemsOf(() -> new Listeners(after, credentials, port, clock)));
+        List<String> added = new ArrayList<>(problemsOf(() -> tryOut(after)));
         if (!added.isEmpty()) {
-            added.removeAll(problemsOf(() -> new Listeners(before, credentials, port, clock)));
+            added.removeAll(problemsOf(() -> tryOut(before)));
         }
         if (!added.isEmpty()) {
             throw new ConfigException("the broker would not start again: " + String.join("; ", added));
         }
+    }
+
+    private Listeners tryOut(BrokerConfig config) {
+        var trial = new ListenerPlugins(port, plugins.plugins(), true);
+        return new Listeners(config, config.network().listeners(), credentials, trial, clock);
     }
 
     /**

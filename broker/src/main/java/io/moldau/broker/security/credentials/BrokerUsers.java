@@ -1,5 +1,7 @@
 package io.moldau.broker.security.credentials;
 
+import io.moldau.broker.network.authentication.ListenerPlugins;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.membership.Feed;
@@ -29,10 +31,15 @@ public final class BrokerUsers implements ScramCredentials {
 
     /** Has no users unless brokers authenticate with SCRAM. Blocks. */
     public BrokerUsers(BrokerConfig config, SecurityPort port) {
+        this(config, new ListenerPlugins(port, Plugins.NONE, false));
+    }
+
+    /** The same for a broker whose login may be a plug-in. */
+    public BrokerUsers(BrokerConfig config, ListenerPlugins plugins) {
         Optional<ClientMechanism> mechanism = config.network()
                 .interBroker()
                 .filter(listener -> listener.security().hasSasl())
-                .map(listener -> port.interBrokerMechanism(config.settings(), listener.listener()));
+                .map(listener -> plugins.interBroker(config, config.settings(), listener.listener()));
         this.mechanismName = mechanism.map(ClientMechanism::name).orElse("");
         this.users = mechanism.map(ClientMechanism::configuredUsers).orElse(Map.of());
     }

@@ -1,5 +1,6 @@
 package io.moldau.protocol.security.sasl;
 
+import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.Settings;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.Identity;
@@ -28,6 +29,7 @@ final class GssapiServer implements ServerMechanism {
     static final int MAX_TOKEN_BYTES = 64 * 1024;
 
     private final KerberosRules rules;
+    private final boolean hasBuilder;
     private final KerberosLogin login;
     private final String service;
     private final @Nullable String host;
@@ -49,6 +51,7 @@ final class GssapiServer implements ServerMechanism {
         } catch (AuthenticationException | IOException e) {
             throw jaas.problem(String.valueOf(e.getMessage()));
         }
+        hasBuilder = AuthenticationClasses.plugIn(settings, AuthenticationClasses.BUILDER) != null;
         rules = new KerberosRules(settings.getList(KerberosRules.KEY), defaultRealm());
     }
 
@@ -78,6 +81,11 @@ final class GssapiServer implements ServerMechanism {
         }
     }
 
+    /** A principal builder may name a client that no rule matches. */
+    private String userOf(String principal) throws AuthenticationException {
+        return hasBuilder ? principal : rules.userOf(principal);
+    }
+
     @Override
     public Exchange begin() {
         return new GssapiExchange();
@@ -87,6 +95,11 @@ final class GssapiServer implements ServerMechanism {
         private @Nullable SaslServer started;
 
         @Override
+        public @Nullable Object evidence() {
+            return started;
+        }
+
+        @Override
         public Step evaluate(byte[] response) throws AuthenticationException {
             SaslText.checkLength(response, MAX_TOKEN_BYTES);
             SaslServer server = started == null ? call(GssapiServer.this::newServer) : started;
@@ -94,9 +107,7 @@ final class GssapiServer implements ServerMechanism {
             byte[] challenge = call(() -> Objects.requireNonNullElse(server.evaluateResponse(response), new byte[0]));
             return new Step(
                     challenge,
-                    server.isComplete()
-                            ? Identity.of(Principal.user(rules.userOf(server.getAuthorizationID())))
-                            : null);
+                    server.isComplete() ? Identity.of(Principal.user(userOf(server.getAuthorizationID()))) : null);
         }
 
         /** The JDK's reasons describe the broker's keys, so they are for the log alone. */

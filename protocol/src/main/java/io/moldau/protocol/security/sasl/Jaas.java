@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The login modules of one section of a JAAS file, or of one {@code sasl.jaas.config}. Their names select options and
- * are never loaded as classes (CVE-2023-25194). Problems quote no option: a misplaced quote turns a part of a password
+ * are not loaded as classes here (CVE-2023-25194). Problems quote no option: a misplaced quote turns a part of a password
  * into a name. Immutable.
  */
 final class Jaas {
@@ -46,11 +46,23 @@ final class Jaas {
     private Jaas(String source, List<LoginModule> modules) {
         this.source = source;
         this.modules = modules;
-        for (LoginModule module : modules) {
-            if (!ALLOWED.contains(module.name())) {
-                throw problem("the login module " + module.name() + " is not one of " + String.join(", ", ALLOWED));
-            }
+    }
+
+    /** The names of the modules that are not built in. */
+    List<String> foreign() {
+        return modules.stream()
+                .map(LoginModule::name)
+                .filter(name -> !ALLOWED.contains(name))
+                .toList();
+    }
+
+    /** @throws ConfigException if a module is not built in */
+    Jaas builtIn() {
+        List<String> foreign = foreign();
+        if (!foreign.isEmpty()) {
+            throw problem("the login module " + foreign.get(0) + " is not one of " + String.join(", ", ALLOWED));
         }
+        return this;
     }
 
     /** The modules of a listener for one mechanism; none if neither the settings nor the file have any. */

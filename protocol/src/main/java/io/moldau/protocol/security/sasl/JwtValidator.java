@@ -3,13 +3,17 @@ package io.moldau.protocol.security.sasl;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Clock;
+import io.moldau.protocol.security.AccessToken;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jose4j.base64url.Base64Url;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -39,6 +43,7 @@ final class JwtValidator {
     private final String issuer;
     private final String[] audiences;
     private final String subjectClaim;
+    private final String scopeClaim;
     private final int skewSeconds;
     private final Clock clock;
     private final Refreshed<List<JsonWebKey>> keys;
@@ -59,6 +64,7 @@ final class JwtValidator {
                 .filter(audience -> !audience.isEmpty())
                 .toArray(String[]::new);
         subjectClaim = settings.getString("sasl.oauthbearer.sub.claim.name");
+        scopeClaim = settings.getString("sasl.oauthbearer.scope.claim.name");
         skewSeconds = settings.getInt("sasl.oauthbearer.clock.skew.seconds");
         keys = keys(settings, new ProviderUrl(settings, KEY_SET, jaas), clock);
     }
@@ -120,6 +126,23 @@ final class JwtValidator {
             throw invalid(e.getErrorDetails().toString());
         } catch (JoseException | MalformedClaimException | IOException | RuntimeException e) {
             throw invalid(e.toString());
+        }
+    }
+
+    /** Only for a token that {@link #validate} has accepted. As in Kafka, a scope claim that is text is one scope. */
+    AccessToken describe(String token) {
+        try {
+            JwtClaims claims = JwtClaims.parse(Base64Url.decodeToUtf8String(token.split("\\.", -1)[1]));
+            Set<String> scopes = claims.getClaimValueAsString(scopeClaim) == null
+                    ? Set.of()
+                    : (claims.getClaimValue(scopeClaim) instanceof List<?> list
+                                    ? list.stream()
+                                    : Stream.of(claims.getClaimValue(scopeClaim)))
+                            .map(scope -> String.valueOf(scope).trim())
+                            .collect(Collectors.toUnmodifiableSet());
+            return new AccessToken(token, scopes, claims.getIssuedAt().getValueInMillis());
+        } catch (InvalidJwtException | MalformedClaimException e) {
+            throw new IllegalArgumentException("the token has not been validated", e);
         }
     }
 

@@ -27,6 +27,13 @@ final class OAuthServer implements ServerMechanism {
         /** Thrown once the client has answered the error (section 3.2.3), even if it answers with another token. */
         private @Nullable AuthenticationException refusal;
 
+        private @Nullable String accepted;
+
+        @Override
+        public @Nullable Object evidence() {
+            return accepted == null ? null : validator.describe(accepted);
+        }
+
         @Override
         public Step evaluate(byte[] response) throws AuthenticationException {
             if (refusal != null) {
@@ -43,6 +50,7 @@ final class OAuthServer implements ServerMechanism {
             }
             SaslText.checkAuthorizationId(
                     message.authorizationId(), identity.principal().name());
+            accepted = token;
             return new Step(new byte[0], identity);
         }
     }

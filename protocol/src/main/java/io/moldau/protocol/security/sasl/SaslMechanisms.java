@@ -1,5 +1,6 @@
 package io.moldau.protocol.security.sasl;
 
+import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Clock;
@@ -14,9 +15,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.security.auth.login.Configuration;
 
 /**
@@ -28,28 +26,6 @@ public final class SaslMechanisms {
 
     /** One for the process: different salts on two listeners would reveal that a user does not exist. */
     private static final String SALT_SECRET = nonce();
-
-    private static final List<String> PLUG_IN_KEYS =
-            List.of("sasl.client.callback.handler.class", "sasl.login.callback.handler.class", "sasl.login.class");
-
-    /** Kafka's own plug-ins whose behaviour is built in. Its handlers of unsigned tokens are not among them. */
-    private static final Set<String> BUILT_IN = Stream.of(
-                    "authenticator.AbstractLogin$DefaultLoginCallbackHandler",
-                    "authenticator.DefaultLogin",
-                    "authenticator.SaslClientCallbackHandler",
-                    "authenticator.SaslServerCallbackHandler",
-                    "kerberos.KerberosClientCallbackHandler",
-                    "kerberos.KerberosLogin",
-                    "oauthbearer.OAuthBearerLoginCallbackHandler",
-                    "oauthbearer.OAuthBearerValidatorCallbackHandler",
-                    "oauthbearer.internals.OAuthBearerRefreshingLogin",
-                    "oauthbearer.internals.OAuthBearerSaslClientCallbackHandler",
-                    "oauthbearer.secured.OAuthBearerLoginCallbackHandler",
-                    "oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
-                    "plain.internals.PlainServerCallbackHandler",
-                    "scram.internals.ScramServerCallbackHandler")
-            .map(name -> "org.apache.kafka.common.security." + name)
-            .collect(Collectors.toUnmodifiableSet());
 
     private SaslMechanisms() {}
 
@@ -90,12 +66,7 @@ public final class SaslMechanisms {
      * @throws ConfigException if the listener lacks the mechanism or credentials for it
      */
     public static ClientMechanism ofBroker(Settings broker, String listener, Clock clock) {
-        String key = "sasl.mechanism.inter.broker.protocol";
-        String name = broker.getString(key);
-        if (!enabled(broker, listener).contains(name)) {
-            throw new ConfigException(
-                    key + "=" + name + ": must be in sasl.enabled.mechanisms of listener " + listener);
-        }
+        String name = betweenBrokers(broker, listener);
         Jaas jaas = Jaas.ofListener(broker, listener, name, Configuration::getConfiguration);
         return client(name, broker.ofListener(listener, name), jaas, clock);
     }
@@ -117,7 +88,62 @@ public final class SaslMechanisms {
         }
     }
 
-    private static List<String> enabled(Settings broker, String listener) {
+    /** Whether a mechanism of a listener names a class or a login module that is not built in. Blocks. */
+    public static boolean hasPlugIns(Settings broker, String listener) {
+        try {
+            return enabled(broker, listener).stream().anyMatch(name -> {
+                Settings settings = broker.ofListener(listener, name);
+                return AuthenticationClasses.plugIn(settings, AuthenticationClasses.SERVER_HANDLER) != null
+                        || AuthenticationClasses.OF_CLIENT.stream()
+                                .anyMatch(key -> AuthenticationClasses.plugIn(settings, key) != null)
+                        || !foreignModules(broker, listener, name).isEmpty();
+            });
+        } catch (ConfigException e) {
+            return false; // ofListener reports it with all other problems
+        }
+    }
+
+    /**
+     * The login modules of a listener's mechanism that are not built in. Blocks.
+     *
+     * @throws ConfigException if its JAAS is malformed
+     */
+    public static List<String> foreignModules(Settings broker, String listener, String mechanism) {
+        return Jaas.ofListener(broker, listener, mechanism, Configuration::getConfiguration)
+                .foreign();
+    }
+
+    /** One mechanism as in {@link #ofListener}, for a caller that takes care of the plug-ins that the settings name. */
+    public static ServerMechanism builtInServer(
+            Settings broker, String listener, String name, ScramCredentials credentials, Clock clock) {
+        Jaas jaas = Jaas.ofListener(broker, listener, name, Configuration::getConfiguration);
+        return builtInServer(name, broker.ofListener(listener, name), jaas, credentials, clock);
+    }
+
+    /** As {@link #ofBroker}, for a caller that takes care of the plug-ins that the settings name. */
+    public static ClientMechanism builtInClient(Settings broker, String listener, Clock clock) {
+        String name = betweenBrokers(broker, listener);
+        Jaas jaas = Jaas.ofListener(broker, listener, name, Configuration::getConfiguration);
+        return builtInClient(name, broker.ofListener(listener, name), jaas, clock);
+    }
+
+    /**
+     * The name of the mechanism that brokers use at a listener of each other.
+     *
+     * @throws ConfigException if the listener lacks it
+     */
+    public static String betweenBrokers(Settings broker, String listener) {
+        String key = "sasl.mechanism.inter.broker.protocol";
+        String name = broker.getString(key);
+        if (!enabled(broker, listener).contains(name)) {
+            throw new ConfigException(
+                    key + "=" + name + ": must be in sasl.enabled.mechanisms of listener " + listener);
+        }
+        return name;
+    }
+
+    /** The names of a listener's mechanisms. */
+    public static List<String> enabled(Settings broker, String listener) {
         return broker.ofListener(listener).getList("sasl.enabled.mechanisms").stream()
                 .filter(name -> !name.isEmpty())
                 .distinct()
@@ -126,8 +152,13 @@ public final class SaslMechanisms {
 
     private static ServerMechanism server(
             String name, Settings settings, Jaas jaas, ScramCredentials credentials, Clock clock) {
-        refusePlugIn(settings, "sasl.server.callback.handler.class");
-        PLUG_IN_KEYS.forEach(key -> refusePlugIn(settings, key));
+        refusePlugIn(settings, AuthenticationClasses.SERVER_HANDLER);
+        AuthenticationClasses.OF_CLIENT.forEach(key -> refusePlugIn(settings, key));
+        return builtInServer(name, settings, jaas.builtIn(), credentials, clock);
+    }
+
+    private static ServerMechanism builtInServer(
+            String name, Settings settings, Jaas jaas, ScramCredentials credentials, Clock clock) {
         return switch (name) {
             case PlainClient.NAME -> new PlainServer(jaas);
             case OAuthClient.NAME -> new OAuthServer(new JwtValidator(settings, jaas, clock));
@@ -137,7 +168,11 @@ public final class SaslMechanisms {
     }
 
     private static ClientMechanism client(String name, Settings settings, Jaas jaas, Clock clock) {
-        PLUG_IN_KEYS.forEach(key -> refusePlugIn(settings, key));
+        AuthenticationClasses.OF_CLIENT.forEach(key -> refusePlugIn(settings, key));
+        return builtInClient(name, settings, jaas.builtIn(), clock);
+    }
+
+    private static ClientMechanism builtInClient(String name, Settings settings, Jaas jaas, Clock clock) {
         return switch (name) {
             case PlainClient.NAME -> new PlainClient(jaas);
             case OAuthClient.NAME -> new OAuthClient(settings, jaas, clock);
@@ -153,10 +188,11 @@ public final class SaslMechanisms {
     }
 
     private static void refusePlugIn(Settings settings, String key) {
-        String name = settings.findString(key);
-        if (name != null && !BUILT_IN.contains(name)) {
+        String name = AuthenticationClasses.plugIn(settings, key);
+        if (name != null) {
             throw new ConfigException(
-                    key + "=" + name + ": Moldau loads no plug-ins, and would authenticate without this class");
+                    key + "=" + name
+                            + ": Moldau loads no plug-ins here, only in a broker's process, and would authenticate without this class");
         }
     }
 

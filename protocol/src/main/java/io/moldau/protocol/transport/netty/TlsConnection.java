@@ -148,7 +148,7 @@ final class TlsConnection extends NettyConnection {
             if (!used.getSession().getProtocol().equals("TLSv1.3")) {
                 used.setEnabledCipherSuites(new String[0]);
             }
-            guarded(() -> handler.onHandshake(peerSubject(used)));
+            guarded(() -> handler.onHandshake(peerSubject(used), used.getSession()));
             flushSoon();
         } else if (!(handshake.cause() instanceof ClosedChannelException)) {
             end(explained(handshake.cause()));

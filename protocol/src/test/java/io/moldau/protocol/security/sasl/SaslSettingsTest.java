@@ -82,7 +82,7 @@ class SaslSettingsTest {
 
             assertProblem(() -> sasl.client("GSSAPI", module), name + "LoginModule is not one of");
             assertProblem(() -> sasl.server("SCRAM-SHA-256", JAAS, module), "is not one of");
-            assertProblem(() -> Jaas.ofListener(broker(), "X", "PLAIN", file), "is not one of");
+            assertProblem(() -> Jaas.ofListener(broker(), "X", "PLAIN", file).builtIn(), "is not one of");
         }
     }
 
