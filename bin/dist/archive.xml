@@ -43,6 +43,15 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- Empty, for the jars of the user's plug-ins. -->
+    <fileSet>
+      <directory>${project.basedir}</directory>
+      <outputDirectory>libs</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -63,8 +72,20 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.moldau:moldau-bin</exclude>
+        <exclude>io.moldau:moldau-plugins</exclude>
+        <exclude>org.apache.kafka:kafka-clients</exclude>
       </excludes>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+    <dependencySet>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.moldau:moldau-plugins</include>
+        <include>org.apache.kafka:kafka-clients</include>
+      </includes>
+      <outputDirectory>lib/plugins</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>

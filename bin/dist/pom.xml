@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -31,6 +31,7 @@ final class LayerRules {
                 moduleDependsOnlyOn("report", "config", "protocol", "admin", "consumer", "producer"),
                 onlyCommandsDependOnCommands(),
                 nothingDependsOnTheGenerator(),
+                onlyThePluginsKnowKafka(),
                 brokerPackageDoesNotDependOn("log", "network", "api", "partition", "metadata", "metrics"),
                 brokerPackageDoesNotDependOn("partition", "network", "api"),
                 brokerPackageDoesNotDependOn("metadata", "network", "api", "partition", "log"),
@@ -86,6 +87,17 @@ final class LayerRules {
                 .dependOnClassesThat()
                 .resideInAnyPackage(in("broker.inspect"), in("broker.maintenance"))
                 .as("the commit log depends neither on broker.inspect nor on broker.maintenance");
+    }
+
+    /** Neither is on a broker's class path. */
+    private ArchRule onlyThePluginsKnowKafka() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage(in("plugins"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.kafka..", "kafka..", in("plugins"))
+                .as("nothing outside of the module of plug-ins depends on it or on Kafka");
     }
 
     private ArchRule nothingDependsOnTheGenerator() {

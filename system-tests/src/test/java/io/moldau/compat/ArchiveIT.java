@@ -1,5 +1,6 @@
 package io.moldau.compat;
 
+import java.util.stream.Stream;
 import static io.moldau.protocol.api.ClientSoftware.VERSION;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -91,10 +92,16 @@ class ArchiveIT {
             described.add(component.get("name") + "-" + component.get("version"));
         }
 
-        assertThat(home.resolve("lib").toFile().list())
-                .isNotEmpty()
-                .allMatch(jar -> described.stream().anyMatch(jar::startsWith));
-        assertThat(notices).contains("io.netty:netty-buffer").doesNotContainIgnoringCase("unknown license");
+        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .map(jar -> jar.getFileName().toString()))
+                    .isNotEmpty()
+                    .allMatch(jar -> described.stream().anyMatch(jar::startsWith));
+        }
+        assertThat(home.resolve("lib/plugins").toFile().list())
+                .containsExactlyInAnyOrder("kafka-clients-3.9.2.jar", "moldau-plugins-" + VERSION + ".jar");
+        assertThat(home.resolve("libs")).isEmptyDirectory();
+        assertThat(notices).contains("io.netty:netty-buffer", "org.apache.kafka:kafka-clients").doesNotContainIgnoringCase("unknown license");
     }
 
     /** Root may write anywhere, so it runs the command as nobody. */

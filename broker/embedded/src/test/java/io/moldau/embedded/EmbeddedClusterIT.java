@@ -120,6 +120,8 @@ class EmbeddedClusterIT {
                 .hasMessageContaining("no blanks");
         assertThatThrownBy(EmbeddedCluster.builder().setting("num.partitions", "many")::start)
                 .hasMessageContaining("num.partitions");
+        assertThatThrownBy(EmbeddedCluster.builder().setting("create.topic.policy.class.name", "a.Policy")::start)
+                .hasMessageContaining("a.Policy: an embedded broker runs no plug-ins");
         assertThatThrownBy(EmbeddedCluster.builder().setting("log.dirs", "mine")::start)
                 .hasMessageContaining("sets log.dirs itself");
     }

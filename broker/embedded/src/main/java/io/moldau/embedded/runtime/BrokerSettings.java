@@ -95,6 +95,8 @@ final class BrokerSettings {
         settings.put("broker.id", Integer.toString(id));
         settings.put("listeners", security + "://" + RunningCluster.HOST + ":" + port + internal);
         settings.put("log.dirs", directory.resolve("broker-" + id).toString());
-        return BrokerConfig.of(settings);
+        BrokerConfig config = BrokerConfig.of(settings);
+        NoPlugins.require(config);
+        return config;
     }
 }

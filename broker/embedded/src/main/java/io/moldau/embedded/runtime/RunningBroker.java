@@ -5,7 +5,6 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.file.FileDisk;
-import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.SharedTree;
@@ -84,7 +83,7 @@ final class RunningBroker {
                 new NoLevels(),
                 List.of("broker " + config.brokerId()),
                 new Alarms(),
-                Plugins.NONE);
+                new NoPlugins(loops.background()));
         this.started = Broker.startWithoutMetrics(config, ports);
     }
 
