@@ -331,6 +331,35 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
+                <id>plugin-providers</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-providers</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-env-var-config-provider</artifactId><version>1.1.0</version></artifactItem>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-kubernetes-config-provider</artifactId><version>1.2.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-common</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.20</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-certificates</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-model-extensions</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>2.10</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>2.20.0</version></artifactItem>
+                    <artifactItem><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId><version>2.20.0</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.20.0</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.20.0</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>zjsonpatch</artifactId><version>7.5.2</version></artifactItem>
+                    <artifactItem><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>7.5.2</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+              <execution>
                 <id>plugin-opa</id>
                 <phase>generate-sources</phase>
                 <goals><goal>copy</goal></goals>

@@ -1,15 +1,16 @@
 package io.moldau.plugins;
 
-import io.moldau.config.PasswordEncoder;
-import io.moldau.config.Settings;
-import java.util.List;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigKey;
+import io.moldau.config.ConfigSource;
 import io.moldau.config.ConfigType;
 import io.moldau.config.KeyTable;
+import io.moldau.config.PasswordEncoder;
+import io.moldau.config.Settings;
 import io.moldau.config.UpdateScope;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,8 +23,10 @@ final class KafkaValues {
     /** The keys that Kafka's broker defines. Its authorizer's keys are custom ones there, and stay text. */
     private static final Map<String, ConfigKey> DEFINED = KeyTable.broker().keys().stream()
             .filter(key -> key.scope() != UpdateScope.RUNTIME_ONLY)
-            .filter(key -> !key.name()
-                    .matches("moldau\\..*|quorum\\.voters|super\\.users|allow\\.everyone\\..*|authorizer\\.zookeeper\\..*"))
+            .filter(
+                    key -> !key.name()
+                            .matches(
+                                    "moldau\\..*|quorum\\.voters|super\\.users|allow\\.everyone\\..*|authorizer\\.zookeeper\\..*"))
             .collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> key));
 
     private record Decrypted(Settings settings, Map<String, String> written) {}
@@ -38,6 +41,7 @@ final class KafkaValues {
         Decrypted known = last;
         if (known == null || !known.settings().equals(config.settings())) {
             Map<String, String> written = config.settings().written();
+            dropDynamicProviders(written, config.settings());
             List<String> encrypted = written.keySet().stream()
                     .filter(name -> PasswordEncoder.isPassword(name)
                             && written.getOrDefault(name, "").contains("encryptedPassword:"))
@@ -52,6 +56,16 @@ final class KafkaValues {
             last = known;
         }
         return known.written();
+    }
+
+    /**
+     * Kafka's classes for settings, which most plug-ins use, run the config providers that a map names. A client must
+     * not name any, also not under the prefix by which a plug-in passes settings to a client (CVE-2024-31141).
+     */
+    private static void dropDynamicProviders(Map<String, String> written, Settings settings) {
+        settings.entries(name -> name.contains("config.providers")).stream()
+                .filter(entry -> entry.source() != ConfigSource.STATIC_BROKER_CONFIG)
+                .forEach(entry -> written.remove(entry.key().name()));
     }
 
     static Map<String, Object> originals(BrokerConfig config) {

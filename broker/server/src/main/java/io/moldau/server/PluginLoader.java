@@ -1,6 +1,7 @@
 package io.moldau.server;
 
 import io.moldau.config.ConfigException;
+import io.moldau.config.file.ForeignProviders;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * codecs, and none of Moldau's other libraries, so they may bring any version of those. Any thread.
  */
 public final class PluginLoader extends URLClassLoader {
+
+    /** Loads the module when a variable first names a config provider that is not built in. */
+    public static final ForeignProviders CONFIG_PROVIDERS = PluginLoader::ask;
 
     private static final String MODULE = "io.moldau.plugins.";
 
@@ -51,6 +56,16 @@ public final class PluginLoader extends URLClassLoader {
             ofProcess = of(System.getProperty("java.class.path"), Objects.toString(System.getenv("CLASSPATH"), ""));
         }
         return ofProcess;
+    }
+
+    private static Map<String, Map<String, String>> ask(ForeignProviders.Question question) {
+        ForeignProviders module;
+        try {
+            module = get().entry("KafkaConfigProviders", ForeignProviders.class);
+        } catch (ConfigException e) {
+            throw new ConfigException(question + ": " + e.getMessage(), e);
+        }
+        return module.ask(question);
     }
 
     static PluginLoader of(String ownClassPath, String usersClassPath) {

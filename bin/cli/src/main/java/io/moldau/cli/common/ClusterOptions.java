@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.admin.Admin;
 import io.moldau.config.file.ClientFile;
+import io.moldau.server.PluginLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +102,9 @@ public final class ClusterOptions {
     }
 
     private Map<String, String> read(Path path, Console console) {
-        return files.computeIfAbsent(path, unread -> ClientFile.read(unread, console.environment(), console::warn));
+        return files.computeIfAbsent(
+                path,
+                unread -> ClientFile.read(unread, console.environment(), console::warn, PluginLoader.CONFIG_PROVIDERS));
     }
 
     /** Creates the client of a command from its settings: a real one for users, a fake in tests. */

@@ -6,6 +6,7 @@ import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.config.file.ClientFile;
+import io.moldau.server.PluginLoader;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,6 +46,7 @@ abstract class KafkaCommand extends ClusterCommand {
     static Map<String, String> read(@Nullable String file, Console console) {
         return file == null
                 ? new TreeMap<>()
-                : new TreeMap<>(ClientFile.read(Path.of(file), console.environment(), console::warn));
+                : new TreeMap<>(ClientFile.read(
+                        Path.of(file), console.environment(), console::warn, PluginLoader.CONFIG_PROVIDERS));
     }
 }

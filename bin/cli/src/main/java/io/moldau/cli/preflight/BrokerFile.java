@@ -8,6 +8,7 @@ import io.moldau.config.ConfigException;
 import io.moldau.config.KeyTable;
 import io.moldau.config.file.ConfigProviders;
 import io.moldau.config.file.LogDirDefault;
+import io.moldau.server.PluginLoader;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,7 +82,7 @@ record BrokerFile(
             Map<String, String> one = new TreeMap<>(providers);
             one.put(key, value);
             try {
-                resolved.putAll(ConfigProviders.resolve(one, environment));
+                resolved.putAll(ConfigProviders.resolve(one, environment, PluginLoader.CONFIG_PROVIDERS));
             } catch (ConfigException e) {
                 e.problems()
                         .forEach(text ->

@@ -58,6 +58,14 @@ final class BrokerRun {
                 : Optional.empty();
     }
 
+    /** Chooses the log output, which the first logger of the process fixes; returns the directory of its files. */
+    Path setUpLogging() throws IOException {
+        Path directory = logDirectory(console);
+        requireWritable(directory);
+        LogSetup.use(audience, directory);
+        return directory;
+    }
+
     /** Starts the first brokers of a process. */
     interface Start {
         List<RunningBroker> start(BrokerLauncher launcher) throws IOException;
@@ -83,9 +91,7 @@ final class BrokerRun {
      */
     StartedBrokers start(BrokerConfig config, Start start, BiConsumer<List<RunningBroker>, Duration> onReady)
             throws IOException {
-        Path directory = logDirectory(console);
-        requireWritable(directory);
-        LogSetup.use(audience, directory);
+        Path directory = setUpLogging();
         Logger log = LoggerFactory.getLogger(BrokerRun.class);
         log.info(
                 "Moldau {} on Java {}; data in {}, log files in {}",

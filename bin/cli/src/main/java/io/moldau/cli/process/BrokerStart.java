@@ -8,6 +8,7 @@ import io.moldau.config.file.LogDirDefault;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.server.BrokerLauncher;
 import io.moldau.server.BrokerLauncher.RunningBroker;
+import io.moldau.server.PluginLoader;
 import io.moldau.server.logging.LogSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,12 +57,17 @@ public final class BrokerStart implements Callable<Integer> {
         if (container) {
             properties.putAll(ContainerVariables.settings(console.environment()));
         }
+        BrokerRun run = new BrokerRun(console, launcher, LogSetup.Audience.BROKER);
+        Map<String, String> written = BrokerConfig.merged(properties, overrides);
+        if (written.containsKey("config.providers")) {
+            run.setUpLogging(); // a provider may create the first logger
+        }
         Map<String, String> settings =
-                ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
+                ConfigProviders.resolve(written, console.environment(), PluginLoader.CONFIG_PROVIDERS);
         BrokerConfig config =
                 BrokerConfig.of(LogDirDefault.apply(container ? ContainerSettings.of(settings) : settings));
         HeapReturn.start();
-        new BrokerRun(console, launcher, LogSetup.Audience.BROKER).run(config, this::announce);
+        run.run(config, this::announce);
         return 0;
     }
 

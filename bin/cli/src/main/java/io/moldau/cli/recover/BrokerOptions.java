@@ -11,6 +11,7 @@ import io.moldau.config.file.LogDirDefault;
 import io.moldau.config.file.PropertiesFile;
 import io.moldau.controller.store.zookeeper.ZkAddress;
 import io.moldau.controller.store.zookeeper.ZkEnsemble;
+import io.moldau.server.PluginLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +42,8 @@ final class BrokerOptions {
         }
         Properties properties = PropertiesFile.ofBroker(file, console::warn);
         try {
-            Map<String, String> settings =
-                    ConfigProviders.resolve(BrokerConfig.merged(properties, overrides), console.environment());
+            Map<String, String> settings = ConfigProviders.resolve(
+                    BrokerConfig.merged(properties, overrides), console.environment(), PluginLoader.CONFIG_PROVIDERS);
             if (settings.keySet().stream().allMatch(key -> KeyTable.broker().find(key) == null)) {
                 throw new Failure(file + " is neither a broker's properties nor an inventory");
             }

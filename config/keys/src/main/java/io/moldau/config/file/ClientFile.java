@@ -30,7 +30,13 @@ public final class ClientFile {
      * @throws ConfigException if a file cannot be read
      */
     public static Map<String, String> read(Path file, Map<String, String> environment, Consumer<String> warnings) {
-        return ConfigProviders.resolve(asWritten(file, warnings), environment);
+        return read(file, environment, warnings, ForeignProviders.NONE);
+    }
+
+    /** The same as {@link #read(Path, Map, Consumer)}, also with providers that are not built in. */
+    public static Map<String, String> read(
+            Path file, Map<String, String> environment, Consumer<String> warnings, ForeignProviders foreign) {
+        return ConfigProviders.resolve(asWritten(file, warnings), environment, foreign);
     }
 
     /**

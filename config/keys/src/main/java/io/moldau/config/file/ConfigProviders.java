@@ -1,6 +1,8 @@
 package io.moldau.config.file;
 
+import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
+import io.moldau.config.PluginConfig;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -8,7 +10,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves variables such as <code>${file:/etc/secrets.properties:password}</code> in a properties file (KIP-297):
  * a key of a properties file, a file of a directory, or an environment variable. The properties themselves map a
- * provider's name to one of Kafka's provider classes. A variable with an unknown provider or key stays as it is.
+ * provider's name to its class; Kafka's three are built in. A variable with an unknown provider or key stays as it is.
  */
 public final class ConfigProviders {
 
@@ -28,6 +33,7 @@ public final class ConfigProviders {
 
     private final Map<String, String> properties;
     private final Map<String, String> environment;
+    private final ForeignProviders foreign;
     private final Map<String, Provider> providers = new HashMap<>();
 
     /** Looks up the values of variables. */
@@ -38,7 +44,8 @@ public final class ConfigProviders {
         String find(String path, String key) throws IOException;
     }
 
-    private ConfigProviders(Map<String, String> properties, Map<String, String> environment) {
+    private ConfigProviders(Map<String, String> properties, Map<String, String> environment, ForeignProviders foreign) {
+        this.foreign = foreign;
         this.properties = properties;
         this.environment = environment;
         for (String name : properties.getOrDefault(PROVIDERS, "").split(",", -1)) {
@@ -49,26 +56,37 @@ public final class ConfigProviders {
         }
     }
 
+    /** The same as {@link #resolve(Map, Map, ForeignProviders)}, with the built-in providers alone. */
+    public static Map<String, String> resolve(Map<String, String> properties, Map<String, String> environment) {
+        return resolve(properties, environment, ForeignProviders.NONE);
+    }
+
     /**
      * The properties with their variables resolved, and without the settings of the providers.
      *
-     * @throws ConfigException when a file cannot be read, or when a provider class is not supported
+     * @param foreign is asked only for providers that a variable names
+     * @throws ConfigException when a file cannot be read, or when a provider is missing or fails
      */
-    public static Map<String, String> resolve(Map<String, String> properties, Map<String, String> environment) {
-        ConfigProviders lookups = new ConfigProviders(properties, environment);
+    public static Map<String, String> resolve(
+            Map<String, String> properties, Map<String, String> environment, ForeignProviders foreign) {
+        ConfigProviders lookups = new ConfigProviders(properties, environment, foreign);
         Map<String, String> resolved = new TreeMap<>();
         properties.forEach((name, value) -> {
-            if (!name.equals(PROVIDERS) && !name.startsWith(PROVIDERS + ".")) {
+            if (!isOfProviders(name)) {
                 resolved.put(name, lookups.resolve(name, value));
             }
         });
         return resolved;
     }
 
+    private static boolean isOfProviders(String name) {
+        return name.equals(PROVIDERS) || name.startsWith(PROVIDERS + ".");
+    }
+
     private String resolve(String name, String value) {
         return VARIABLE.matcher(value).replaceAll(variable -> {
             Provider provider = providers.get(variable.group(1));
-            String path = variable.group(2) == null ? "" : variable.group(2);
+            String path = pathOf(variable);
             try {
                 String found = provider == null ? null : provider.find(path, variable.group(3));
                 return Matcher.quoteReplacement(found == null ? variable.group() : found);
@@ -86,13 +104,43 @@ public final class ConfigProviders {
             case PACKAGE + "FileConfigProvider" -> within(allowedPaths(name), ConfigProviders::findInFile);
             case PACKAGE + "DirectoryConfigProvider" -> within(allowedPaths(name), ConfigProviders::findInDirectory);
             case PACKAGE + "EnvVarConfigProvider" -> environment(name);
-            default ->
-                (path, key) -> {
-                    throw new ConfigException("config.providers." + name + ".class=" + type
-                            + ": Moldau has only Kafka's FileConfigProvider, DirectoryConfigProvider "
-                            + "and EnvVarConfigProvider");
-                };
+            default -> foreign(name, type);
         };
+    }
+
+    private static String pathOf(MatchResult variable) {
+        return variable.group(2) == null ? "" : variable.group(2);
+    }
+
+    private Provider foreign(String name, String type) {
+        String prefix = PROVIDERS + "." + name + ".param.";
+        Map<String, String> parameters = new TreeMap<>();
+        Map<String, Set<String>> keysByPath = new TreeMap<>();
+        properties.forEach((key, value) -> {
+            if (key.startsWith(prefix) && !key.equals(prefix)) {
+                parameters.put(key.substring(prefix.length()), value);
+            } else if (!isOfProviders(key)) {
+                VARIABLE.matcher(value)
+                        .results()
+                        .filter(variable -> variable.group(1).equals(name))
+                        .forEach(variable -> keysByPath
+                                .computeIfAbsent(pathOf(variable), path -> new TreeSet<>())
+                                .add(variable.group(3)));
+            }
+        });
+        Map<String, Map<String, String>> values = keysByPath.isEmpty()
+                ? Map.of()
+                : foreign.ask(new ForeignProviders.Question(
+                        PROVIDERS + "." + name + ".class", type, parameters, keysByPath, timeoutMs()));
+        return (path, key) -> values.getOrDefault(path, Map.of()).get(key);
+    }
+
+    /** The other settings cannot be read before their variables are resolved. */
+    private int timeoutMs() {
+        Map<String, String> alone = new HashMap<>(properties);
+        alone.keySet().retainAll(Set.of(PluginConfig.TIMEOUT));
+        alone.values().removeIf(VARIABLE.asPredicate());
+        return BrokerConfig.of(alone).settings().getInt(PluginConfig.TIMEOUT);
     }
 
     private @Nullable String parameter(String provider, String parameter) {

@@ -7,9 +7,12 @@ import io.moldau.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,29 @@ class ConfigProvidersTest {
         Map<String, String> resolved = ConfigProviders.resolve(properties, Map.of("HOST", "h1", "SECRET", "s"));
         assertThat(resolved).containsOnlyKeys("key");
         return Objects.requireNonNull(resolved.get("key"));
+    }
+
+    @Test
+    void aForeignProviderIsAskedOnceForAllItsVariables() {
+        properties.put("config.providers.vault.param.url", "u");
+        properties.put("moldau.plugin.timeout.ms", "77");
+        properties.put("a", "${vault:p:x}/${vault:p:absent}");
+        properties.put("b", "${vault:y}${env:HOST}");
+        List<ForeignProviders.Question> asked = new ArrayList<>();
+
+        Map<String, String> resolved = ConfigProviders.resolve(properties, Map.of("HOST", "h"), question -> {
+            asked.add(question);
+            return Map.of("p", Map.of("x", "$1"), "", Map.of("y", "${env:HOST}"));
+        });
+
+        assertThat(resolved).containsEntry("a", "$1/${vault:p:absent}").containsEntry("b", "${env:HOST}h");
+        assertThat(asked)
+                .containsExactly(new ForeignProviders.Question(
+                        "config.providers.vault.class",
+                        "com.example.Vault",
+                        Map.of("url", "u"),
+                        Map.of("p", Set.of("x", "absent"), "", Set.of("y")),
+                        77));
     }
 
     @Test
@@ -86,7 +112,7 @@ class ConfigProvidersTest {
                 .hasMessage("key=${file:/no/such:key}: cannot read /no/such");
         assertThatThrownBy(() -> resolved("${vault:a:b}"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageStartingWith("config.providers.vault.class=com.example.Vault: Moldau has only");
+                .hasMessageStartingWith("config.providers.vault.class=com.example.Vault: this process has only");
         assertThatThrownBy(() -> resolved("${env:a:b}")).isInstanceOf(ConfigException.class);
     }
 }
