@@ -1,13 +1,22 @@
 package io.moldau.plugins;
 
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
+import io.moldau.config.PluginConfig;
 import io.moldau.config.PluginConfig.Named;
+import io.moldau.protocol.runtime.system.SystemClock;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -15,18 +24,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Reconfigurable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.moldau.broker.plugin.Plugin;
-import io.moldau.config.BrokerConfig;
-import io.moldau.config.ConfigException;
-import io.moldau.config.PluginConfig;
-import io.moldau.protocol.runtime.system.SystemClock;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
 /** What all adapters share: settings as Kafka passes them, instances, threads and the end. Any thread. */
 final class PluginHost {
@@ -39,7 +39,8 @@ final class PluginHost {
     private static final int TIMEOUTS_OF_CLOSE = 3;
 
     /** The settings whose values a plug-in's message must not show. Shorter values would hide parts of other words. */
-    private static final Pattern SECRET = Pattern.compile("(?i).*(password|secret|credentials?|token|key|jaas\\.config)");
+    private static final Pattern SECRET =
+            Pattern.compile("(?i).*(password|secret|credentials?|token|key|jaas\\.config)");
 
     private static final int SHORTEST_SECRET = 4;
 
@@ -137,8 +138,12 @@ final class PluginHost {
      * @throws ConfigException that names the key, the class and what is missing
      */
     <T> Class<? extends T> load(String key, String className, Class<T> type) {
-        Class<?> found = call(
-                key, className, "loading", () -> Class.forName(className, true, PluginHost.class.getClassLoader()));
+        ClassLoader loader = PluginHost.class.getClassLoader();
+        // A client may name the class, so none is initialized before it has the right type.
+        Class<?> found = call(key, className, "loading", () -> {
+            Class<?> named = Class.forName(className, false, loader);
+            return type.isAssignableFrom(named) ? Class.forName(className, true, loader) : named;
+        });
         if (!type.isAssignableFrom(found)) {
             throw new ConfigException(key + "=" + className + ": does not implement " + type.getName());
         }
