@@ -215,6 +215,11 @@ public final class Broker {
         return monitoring;
     }
 
+    /** The configuration in force, with the dynamic settings. Any thread. */
+    public BrokerConfig currentConfig() {
+        return context.configs().broker().get();
+    }
+
     /** The metrics that clients have pushed to this broker. */
     public ClientMetrics clientMetrics() {
         return telemetry.telemetry().metrics();

@@ -19,7 +19,8 @@ public final class KafkaPlugins implements Plugins {
     private volatile Map<String, String> known = Map.of();
     private final PluginHost host = new PluginHost();
     private final AuthenticationAdapter authentication = new AuthenticationAdapter(host);
-    private final List<Adapter> adapters = List.of(authentication, new PolicyAdapter(), new AuthorizerAdapter());
+    private final List<Adapter> adapters =
+            List.of(authentication, new PolicyAdapter(), new AuthorizerAdapter(), new ReporterAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}

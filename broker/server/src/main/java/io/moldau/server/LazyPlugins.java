@@ -7,6 +7,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.PluginConfig;
+import io.moldau.config.ReporterConfig;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import java.util.List;
@@ -107,8 +108,16 @@ final class LazyPlugins implements Plugins {
     }
 
     private synchronized void loadFor(BrokerConfig config) {
-        if (loaded == NONE && PluginConfig.of(config.settings()).isNeeded()) {
-            load();
+        PluginConfig named = PluginConfig.of(config.settings());
+        if (loaded == NONE && named.isNeeded()) {
+            try {
+                load();
+            } catch (ConfigException e) {
+                if (!named.classes().equals(named.of(ReporterConfig.KEY))) {
+                    throw e;
+                }
+                LOG.warn("running without the metrics reporters: {}", e.getMessage());
+            }
         }
     }
 

@@ -87,9 +87,11 @@ final class LocalBroker implements RunningBroker {
     private final @Nullable BrokerHttp http;
     private final JmxMetrics metrics;
     private final Plugins plugins;
+    private final Reporting reporting;
 
     private LocalBroker(
             Broker broker,
+            BrokerConfig config,
             NettyLoops loops,
             @Nullable ZkAddress address,
             @Nullable EmbeddedZooKeeper zooKeeper,
@@ -98,6 +100,7 @@ final class LocalBroker implements RunningBroker {
         this.broker = broker;
         this.plugins = plugins;
         DiskTraffic.register(broker.monitoring().metrics());
+        this.reporting = Reporting.start(broker, config, plugins);
         this.metrics = JmxMetrics.start(broker.id(), broker.monitoring().metrics());
         this.loops = loops;
         this.address = address;
@@ -123,7 +126,8 @@ final class LocalBroker implements RunningBroker {
         }
     }
 
-    private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http, Plugins plugins) throws IOException {
+    private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http, Plugins plugins)
+            throws IOException {
         EmbeddedZooKeeper zooKeeper =
                 config.usesZooKeeper() && config.zooKeeper().embedded() ? startZooKeeper(config) : null;
         Alarms alarms = new Alarms();
@@ -153,7 +157,7 @@ final class LocalBroker implements RunningBroker {
             if (http != null) {
                 http.onStarted(broker);
             }
-            return new LocalBroker(broker, loops, address, zooKeeper, http, plugins);
+            return new LocalBroker(broker, config, loops, address, zooKeeper, http, plugins);
         } catch (IOException | RuntimeException e) {
             loops.close();
             close(zooKeeper);
@@ -165,7 +169,8 @@ final class LocalBroker implements RunningBroker {
         return config.servers() == null ? null : ZkAddress.parse(config.servers() + config.chroot());
     }
 
-    private static BrokerPorts ports(BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms, Plugins plugins)
+    private static BrokerPorts ports(
+            BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms, Plugins plugins)
             throws IOException {
         List<Disk> disks = new ArrayList<>();
         for (String directory : config.storage().directories()) {
@@ -313,6 +318,7 @@ final class LocalBroker implements RunningBroker {
 
     @Override
     public void stop() {
+        reporting.close();
         if (http != null) {
             http.onStopping();
         }

@@ -80,7 +80,12 @@ public final class MetricTable {
         return details.stream().mapToLong(Details::version).sum();
     }
 
-    /** The metrics in the order of their MBeans' names, and then the {@link #details}. */
+    /** The metrics in the order of their MBeans' names, without the {@link #details}. */
+    public List<Named> registered() {
+        return List.copyOf(byBean.values());
+    }
+
+    /** The {@link #registered} metrics, and then the {@link #details}. */
     public List<Named> all() {
         List<Named> all = new ArrayList<>(byBean.values());
         all.addAll(details());

@@ -41,7 +41,7 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
 
     /** Kafka applies these at run time, and Moldau has nothing in their place. */
     private static final Set<String> NOT_APPLIED =
-            Set.of("metric.reporters", "ssl.secure.random.implementation", "sasl.kerberos.kinit.cmd");
+            Set.of("ssl.secure.random.implementation", "sasl.kerberos.kinit.cmd");
 
     public BrokerOverrides {
         own = Map.copyOf(own);
@@ -134,8 +134,7 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
         List<String> found = new ArrayList<>();
         new TreeMap<>(settings).forEach((name, value) -> {
             String base = baseOf(name);
-            String asked = value.replace("org.apache.kafka.common.metrics.JmxReporter", "");
-            if (NOT_APPLIED.contains(base) && !KeyTable.broker().get(base).isDefault(asked)) {
+            if (NOT_APPLIED.contains(base) && !KeyTable.broker().get(base).isDefault(value)) {
                 found.add(name + "=" + value + ": would have no effect in Moldau");
             }
         });

@@ -64,17 +64,25 @@ final class ConfigValidation {
      * a file that Kafka may have run with gets a warning for that, unless the key protects something.
      */
     void values(KeyTable table, Map<String, String> values) {
-        boolean hasPlugins = table == KeyTable.broker() && !PluginConfig.namedIn(values).isEmpty();
+        boolean hasPlugins =
+                table == KeyTable.broker() && !PluginConfig.namedIn(values).isEmpty();
         new TreeMap<>(values).forEach((name, value) -> {
             ConfigKey key = table.find(name);
             Matcher variable = VARIABLE.matcher(value);
             if (variable.find()) {
                 warning(name + ": no config provider has a value for " + variable.group());
             }
-            if (key == null) {
+            if (table == KeyTable.broker() && ReporterConfig.isReadByCruiseControl(name, values)) {
+                return;
+            } else if (key == null) {
                 // A plug-in's own keys are unknown here.
-                if (!hasPlugins || meant(table, name).isPresent() || KeyTable.topic().has(name)) {
-                    unknown(table, name, hasPlugins || (table == KeyTable.broker() && values.containsKey("zookeeper.connect")));
+                if (!hasPlugins
+                        || meant(table, name).isPresent()
+                        || KeyTable.topic().has(name)) {
+                    unknown(
+                            table,
+                            name,
+                            hasPlugins || (table == KeyTable.broker() && values.containsKey("zookeeper.connect")));
                 }
                 return;
             }
@@ -89,6 +97,9 @@ final class ConfigValidation {
                 problem(refusal.get() + "; remove the key to start without it");
             } else if (key.scope() == UpdateScope.RUNTIME_ONLY) {
                 warning(name + " is set at run time only, and has no effect in the properties file");
+            } else if (name.equals("kafka.metrics.reporters") && !value.isBlank()) {
+                warning(name + "=" + value + " has no effect: such a reporter reads Kafka's Yammer registry, which"
+                        + " Moldau lacks; read JMX or the HTTP port's /metrics");
             } else if (!key.isEffective()) {
                 warning(name + " is accepted, but has no effect in Moldau yet");
             }

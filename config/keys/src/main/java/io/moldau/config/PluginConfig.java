@@ -30,6 +30,7 @@ public record PluginConfig(List<Named> classes, int timeoutMs, int threads, int 
             new Kind(AuthenticationClasses.LOGIN_HANDLER, AuthenticationClasses.BUILT_IN),
             new Kind(AuthenticationClasses.LOGIN, AuthenticationClasses.BUILT_IN),
             new Kind(AuthenticationClasses.CLIENT_HANDLER, AuthenticationClasses.BUILT_IN),
+            new Kind(ReporterConfig.KEY, ReporterConfig.BUILT_IN),
             new Kind("create.topic.policy.class.name", List.of()),
             new Kind("alter.config.policy.class.name", List.of()),
             new Kind("authorizer.class.name", AuthorizerConfig.CLASSES));

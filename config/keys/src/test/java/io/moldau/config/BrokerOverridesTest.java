@@ -218,10 +218,10 @@ class BrokerOverridesTest {
 
     @Test
     void whatKafkaWouldApplyAndMoldauDoesNotIsNamed() {
-        assertThat(BrokerOverrides.unsupportedIn(Map.of("metric.reporters", "a.B", "num.io.threads", "9")))
-                .containsExactly("metric.reporters=a.B: would have no effect in Moldau");
         assertThat(BrokerOverrides.unsupportedIn(
-                        Map.of("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter")))
+                        Map.of("ssl.secure.random.implementation", "x", "num.io.threads", "9")))
+                .containsExactly("ssl.secure.random.implementation=x: would have no effect in Moldau");
+        assertThat(BrokerOverrides.unsupportedIn(Map.of("metric.reporters", "a.B")))
                 .isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.protocol.metrics;
 
 import io.moldau.protocol.runtime.Clock;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -107,6 +108,11 @@ public final class Attributes {
             }
         }
         return Double.NaN;
+    }
+
+    /** What reads each attribute, by its name. */
+    public Map<String, Supplier<Object>> suppliers() {
+        return Collections.unmodifiableMap(values);
     }
 
     /** The current values by the names of the attributes. */

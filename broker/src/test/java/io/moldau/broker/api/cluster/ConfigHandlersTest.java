@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -25,6 +24,7 @@ import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,8 @@ class ConfigHandlersTest {
 
     private ErrorCode alter(byte type, String resource, boolean validateOnly, AlterableConfig... edits) {
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
-        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
+        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 () -> {},
                 IncrementalAlterConfigsRequest.builder()
@@ -224,7 +225,8 @@ class ConfigHandlersTest {
                     .build());
         }
         IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(broker.changes, loggers);
-        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
+        IncrementalAlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 () -> {},
                 IncrementalAlterConfigsRequest.builder().resources(resources).build(),
@@ -237,7 +239,8 @@ class ConfigHandlersTest {
     void alterConfigsReplacesAllSettings() {
         alter(TOPIC, "t", false, edit("retention.ms", SET, "5"));
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
-        AlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
+        AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 () -> {},
                 AlterConfigsRequest.builder()
@@ -324,7 +327,7 @@ class ConfigHandlersTest {
         "1,ssl.key.password,0,7,INVALID_REQUEST",
         "1,num.io.threads,0,none,INVALID_REQUEST",
         "1,listeners,0,SSL://:1,INVALID_REQUEST",
-        "'',metric.reporters,0,a.B,INVALID_REQUEST",
+        "1,ssl.secure.random.implementation,0,x,INVALID_REQUEST",
         "1,max.connections.per.ip.overrides,0,1.2.3.4,INVALID_REQUEST",
         "'',broker.id,0,7,INVALID_REQUEST",
         "'',listeners,0,PLAINTEXT://:1,INVALID_REQUEST",
@@ -419,7 +422,8 @@ class ConfigHandlersTest {
 
     private ErrorCode replace(byte type, String resource, Map<String, String> settings) {
         AlterConfigsHandler handler = new AlterConfigsHandler(broker.changes);
-        AlterConfigsResponse response = broker.answer(respond -> handler.answer(Principal.ANONYMOUS, 
+        AlterConfigsResponse response = broker.answer(respond -> handler.answer(
+                Principal.ANONYMOUS,
                 Access.UNRESTRICTED,
                 () -> {},
                 AlterConfigsRequest.builder()
