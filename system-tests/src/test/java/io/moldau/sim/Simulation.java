@@ -152,7 +152,7 @@ final class Simulation implements Run {
     private void begin() {
         variant.brokers().forEach(settings::putIfAbsent);
         if (Variant.hasPlugin(seed)) {
-            settings.put("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer");
+            settings.put("authorizer.class.name", SimAuthorizer.class.getName());
             settings.put("super.users", "User:ANONYMOUS"); // for the quorum, which starts before any authorizer
             settings.put("moldau.plugin.decision.ttl.ms", seed / Variant.PLUGIN_EVERY % 4 < 2 ? "0" : "1000");
             world.authorizeWith(SimAuthorizer.unsteady(new SplittableRandom(seed)));
