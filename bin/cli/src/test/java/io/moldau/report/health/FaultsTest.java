@@ -206,6 +206,12 @@ class FaultsTest {
                         "pay: one replica only",
                         c -> c.topic("pay", List.of(1), List.of(1))),
                 fault(
+                        SetupCheck.SLOW_PLUGIN,
+                        "a plug-in is slow",
+                        "broker 2: the plug-in took long",
+                        c -> c.raise(
+                                2, new Alarm("plugin-slow", Alarm.Level.WARNING, "the plug-in took long", "Look."))),
+                fault(
                         SetupCheck.INTERNAL_REPLICAS,
                         "__consumer_offsets from the time of one broker",
                         "__consumer_offsets: fewer than 3 replicas",

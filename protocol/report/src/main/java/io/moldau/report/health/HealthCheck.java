@@ -29,7 +29,8 @@ enum HealthCheck implements Check {
         public void examine(Facts facts, Findings findings) {
             Map<Alarm, List<Integer>> raisedBy = new LinkedHashMap<>();
             for (int broker : facts.probes().keySet()) {
-                facts.alarms(broker)
+                facts.alarms(broker).stream()
+                        .filter(alarm -> !SetupCheck.isOfSlowPlugin(alarm))
                         .forEach(alarm -> raisedBy.computeIfAbsent(alarm, any -> new ArrayList<>())
                                 .add(broker));
             }

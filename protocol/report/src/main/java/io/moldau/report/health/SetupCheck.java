@@ -10,6 +10,7 @@ import io.moldau.admin.TopicDescription;
 import io.moldau.config.Feature;
 import io.moldau.config.KeyTable;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.Untrusted;
 import io.moldau.report.health.ClusterSettings.Throttle;
 import java.util.ArrayList;
@@ -32,6 +33,20 @@ enum SetupCheck implements Check {
                         some(single) + ": one replica only",
                         "when its broker stops, a partition is offline, and when its disk fails, the records are lost",
                         "add replicas: moldau partition reassign; new topics get them by default.replication.factor");
+            }
+        }
+    },
+    SLOW_PLUGIN {
+        @Override
+        public void examine(Facts facts, Findings findings) {
+            for (int broker : facts.probes().keySet()) {
+                facts.alarms(broker).stream()
+                        .filter(SetupCheck::isOfSlowPlugin)
+                        .forEach(alarm -> findings.add(
+                                RISK,
+                                "broker " + broker + ": " + alarm.problem(),
+                                "the clients that need its answers wait as long",
+                                "look at the service that the plug-in asks, or let it cache answers"));
             }
         }
     },
@@ -400,5 +415,10 @@ enum SetupCheck implements Check {
 
     private static long minimum(Facts facts, TopicDescription topic) {
         return facts.settings().ofTopic(topic.name(), "min.insync.replicas", 0);
+    }
+
+    /** A plug-in that asks a distant service may always be slow, which must not hold up a rolling restart. */
+    static boolean isOfSlowPlugin(Alarm alarm) {
+        return alarm.name().equals("plugin-slow");
     }
 }
