@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -43,7 +44,9 @@ class LifecycleIT {
     }
 
     private static BrokerProcess moody() {
-        return broker(BrokerKind.MOLDAU).with(POLICY, MoodyPolicy.class.getName()).with("moody.password", "hunter2");
+        return broker(BrokerKind.MOLDAU)
+                .with(POLICY, MoodyPolicy.class.getName())
+                .with("moody.password", "hunter2");
     }
 
     private static Admin admin(BrokerProcess broker) {
@@ -159,18 +162,16 @@ class LifecycleIT {
             broker.stop();
             broker.start().stop();
 
-            assertThat(OwnPlugins.calls(broker, "tunable"))
+            // Kafka validates a change three times, and Moldau twice.
+            assertThat(withoutRepeats(OwnPlugins.calls(broker, "tunable")))
                     .containsExactly(
                             "configure red String",
                             "start",
                             "validate plaid Integer",
                             "validate green Integer",
-                            "validate green Integer",
                             "reconfigure green Integer",
                             "validate blue Integer",
-                            "validate blue Integer",
                             "reconfigure blue Integer",
-                            "validate green Integer",
                             "validate green Integer",
                             "reconfigure green Integer",
                             "close",
@@ -178,6 +179,15 @@ class LifecycleIT {
                             "start",
                             "close");
         }
+    }
+
+    private static List<String> withoutRepeats(List<String> calls) {
+        return IntStream.range(0, calls.size())
+                .filter(i -> i == 0
+                        || !calls.get(i).startsWith("validate")
+                        || !calls.get(i).equals(calls.get(i - 1)))
+                .mapToObj(calls::get)
+                .toList();
     }
 
     private static void awaitColour(BrokerProcess broker, String colour, int times) {
