@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +76,16 @@ class SearchesTest {
         reach(10);
         assertThat(get(search)).contains("\"state\":\"done\",\"percent_done\":100");
         assertThat(admin.jobs.requests.get(4).partitions().get(0).startOffset()).isEqualTo(9);
+    }
+
+    @Test
+    void aSearchThatStopsInItsFirstResultCountsItsBytes() throws IOException {
+        byte[] oneMatch = HexFormat.of().parseHex("0000000000000006" + "0e00000001027800");
+        admin.jobs.responses.add(ScanResponse.builder()
+                .results(List.of(new ScanResult(0, 7, 10, 0, 100, 1, oneMatch)))
+                .build());
+
+        assertThat(get(start("{'pattern': 'x', 'limit': 1}"))).contains("\"state\":\"limit\"", "\"scanned_bytes\":100");
     }
 
     @Test

@@ -56,7 +56,9 @@ public final class TopicSearch {
             stop(admin); // which has a broker check the ACLs for the records that are kept
             return;
         }
-        for (ScanResult result : scan.poll(admin)) {
+        List<ScanResult> results = scan.poll(admin);
+        scannedBytes += results.stream().mapToLong(ScanResult::scannedBytes).sum();
+        for (ScanResult result : results) {
             for (LogRecord match : MatchedRecords.read(result.matches())) {
                 found.add(ConsumerReader.incoming(topic, result.partition(), match));
                 if (found.isFull()) {
@@ -67,7 +69,6 @@ public final class TopicSearch {
                 }
             }
             reached.put(new TopicPartition(topic, result.partition()), result.nextOffset());
-            scannedBytes += result.scannedBytes();
             deletedOffsets += result.deletedOffsets();
         }
     }
