@@ -244,7 +244,8 @@ public final class WireWriter {
     private static int utf8Bytes(String text) {
         int length = ByteBufUtil.utf8Bytes(text);
         if (length > Short.MAX_VALUE) {
-            throw new IllegalArgumentException("a string of " + length + " bytes does not fit the protocol");
+            throw new IllegalArgumentException(
+                    "a name or a value has " + length + " bytes, and the protocol allows at most " + Short.MAX_VALUE);
         }
         return length;
     }

@@ -154,7 +154,10 @@ public final class RpcChannel {
         } catch (UnsupportedFieldException | IllegalArgumentException e) {
             // The value comes from the caller's user: it concerns this call alone.
             String message = "cannot write " + call.api().apiName() + " " + version + " for " + broker;
-            loop.execute(() -> call.fail(new RpcFailure(Kind.INVALID_REQUEST, message, e)));
+            RpcFailure failure = e instanceof UnsupportedFieldException
+                    ? new RpcFailure(Kind.INVALID_REQUEST, message, e)
+                    : new RpcFailure(Kind.INVALID_REQUEST, String.valueOf(e.getMessage()));
+            loop.execute(() -> call.fail(failure));
         }
     }
 

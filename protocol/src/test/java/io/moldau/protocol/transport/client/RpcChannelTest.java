@@ -36,6 +36,7 @@ class RpcChannelTest {
     private final Timeline scheduler = new Timeline();
     private final SimTransport transport = new SimTransport(scheduler);
     private final SimLoop loop = scheduler.loop("client");
+    private String lastFailure = "";
     private final List<String> events = new ArrayList<>();
     private final FakeBroker broker = new FakeBroker(transport);
 
@@ -118,6 +119,7 @@ class RpcChannelTest {
         send(channel, Call.of(request, MetadataResponse.class, TIMEOUT_MS, new Recorder<>("a")));
         send(channel, metadataCall("b").withVersions(0, 4));
         assertThat(events).containsExactly("ready", "a INVALID_REQUEST", "b v4");
+        assertThat(lastFailure).isEqualTo("a name or a value has 40000 bytes, and the protocol allows at most 32767");
     }
 
     @Test
@@ -333,6 +335,7 @@ class RpcChannelTest {
         @Override
         public void onFailure(RpcFailure failure) {
             events.add(name + " " + failure.kind());
+            lastFailure = failure.toString();
             assertThat(failure.retriable())
                     .isEqualTo(failure.kind() != Kind.UNSUPPORTED_VERSION && failure.kind() != Kind.INVALID_REQUEST);
         }
