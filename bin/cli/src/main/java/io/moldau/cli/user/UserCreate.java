@@ -89,6 +89,9 @@ public final class UserCreate extends UserCommand {
             }
             return new String(typed);
         }
+        if (file != null && Files.isDirectory(file)) {
+            throw new Failure("--password-file: " + file + " is a directory, not a file");
+        }
         String source = file == null ? "standard input" : file.toString();
         try (InputStream in = file == null ? console.in() : Files.newInputStream(file)) {
             byte[] line = new LineReader(in, MAX_PASSWORD_BYTES, false).next();

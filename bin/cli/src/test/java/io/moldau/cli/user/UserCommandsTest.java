@@ -60,7 +60,9 @@ class UserCommandsTest {
         assertThat(create("x", "alice", "--mechanism=PLAIN")).isOne();
         assertThat(create("x", "alice", "--password-file=/missing")).isOne();
         assertThat(create("x".repeat(5000), "alice")).isOne();
-        assertThat(console.err()).contains("--mechanism must", "from /missing", "longer than");
+        assertThat(create("x", "alice", "--password-file=.")).isOne();
+        assertThat(console.err())
+                .contains("--mechanism must", "from /missing", "longer than", "--password-file: . is a directory");
         assertThat(passwords()).isEmpty();
     }
 }
