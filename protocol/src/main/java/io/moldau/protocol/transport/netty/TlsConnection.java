@@ -2,6 +2,7 @@ package io.moldau.protocol.transport.netty;
 
 import io.moldau.protocol.runtime.system.NettyLoop;
 import io.moldau.protocol.security.AuthenticationException;
+import io.moldau.protocol.security.EngineSource;
 import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
@@ -34,8 +35,9 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection behind Netty's {@link SslHandler}. On the channel's loop only; other threads compute the handshake, so
- * that new clients do not delay the requests of others. The handler limits how long the handshake may take.
+ * A connection behind Netty's {@link SslHandler}, or {@link ForeignTls}. On the channel's loop only; other threads
+ * compute the handshake, so that new clients do not delay the requests of others. The handler limits how long
+ * the handshake may take.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the listener of a write handles its failure
 final class TlsConnection extends NettyConnection {
@@ -82,12 +84,36 @@ final class TlsConnection extends NettyConnection {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        ChannelHandler next = dialed == null
+        ChannelHandler next = tls.foreign() == null ? own() : foreign(tls.foreign());
+        context.pipeline().addBefore(context.name(), null, new Ciphertext()).addBefore(context.name(), null, next);
+    }
+
+    private ChannelHandler own() {
+        return dialed == null
                 ? new FirstRecord()
                 : adopt(tls.context()
                         .get()
                         .clientHandler(dialed.getHostString(), dialed.getPort(), allocator(), this::compute));
-        context.pipeline().addBefore(context.name(), null, new Ciphertext()).addBefore(context.name(), null, next);
+    }
+
+    private ChannelHandler foreign(EngineSource source) {
+        String host = dialed == null ? peer().getAddress().getHostAddress() : dialed.getHostString();
+        int port = (dialed == null ? peer() : dialed).getPort();
+        ForeignEngine foreign = new ForeignEngine(() -> source.create(dialed != null, host, port));
+        return new ForeignTls(foreign, source.threadsFor(host), loop(), dialed != null, new ForeignTls.Owner() {
+            @Override
+            public void onComputing(boolean begins) {
+                computing += begins ? 1 : -1;
+                updateAutoRead();
+            }
+
+            @Override
+            public void onEstablished(ForeignEngine.Progress last) {
+                established = true;
+                guarded(() -> handler.onHandshake(last.subject(), Objects.requireNonNull(last.session())));
+                flushSoon();
+            }
+        });
     }
 
     private SslHandler adopt(SslHandler ssl) {

@@ -8,9 +8,11 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.SslConfig;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.system.BackgroundThreads;
 import io.moldau.protocol.runtime.system.NettyLoopGroup;
 import io.moldau.protocol.security.AuthenticationException;
+import io.moldau.protocol.security.EngineSource;
 import io.moldau.protocol.security.TestAuthority;
 import io.moldau.protocol.security.Tls;
 import io.moldau.protocol.security.TlsContext;
@@ -30,6 +32,8 @@ import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -47,8 +51,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -61,13 +69,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LeakGuard.class)
 @Timeout(300)
 @ParameterizedClass
-@EnumSource(names = {"JDK", "NATIVE"})
+@CsvSource({"JDK, false", "NATIVE, false", "JDK, true"})
 class TlsConnectionTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final Map<String, String> BROKER = TestAuthority.key(AUTHORITY.issue("CN=broker"));
@@ -83,8 +90,12 @@ class TlsConnectionTest {
 
     private final Engine engine;
 
-    TlsConnectionTest(Engine engine) {
+    /** Whether the engines come from an {@link EngineSource}. */
+    private final boolean isForeign;
+
+    TlsConnectionTest(Engine engine, boolean isForeign) {
         this.engine = engine;
+        this.isForeign = isForeign;
     }
 
     @BeforeEach
@@ -115,7 +126,28 @@ class TlsConnectionTest {
         SslConfig config =
                 SslConfig.ofListener(BrokerConfig.of(all).settings(), new Endpoint("SSL", SecurityProtocol.SSL, "", 0));
         TlsContext context = TlsContext.load(config, engine, SystemSecurity.INSTANCE);
-        return new Tls(() -> context, background);
+        return new Tls(
+                () -> context,
+                background,
+                isForeign
+                        ? source(isClient -> isClient ? context.clientEngine("127.0.0.1", 0) : context.serverEngine())
+                        : null);
+    }
+
+    private EngineSource source(Function<Boolean, SSLEngine> engines) {
+        return new EngineSource() {
+            @Override
+            public SSLEngine create(boolean isClient, String host, int port) {
+                assertThat(host).isEqualTo("127.0.0.1");
+                assertThat(Thread.currentThread().getName()).contains("handshakes");
+                return engines.apply(isClient);
+            }
+
+            @Override
+            public Background threadsFor(String host) {
+                return background;
+            }
+        };
     }
 
     private Tls anonymous() {
@@ -309,6 +341,7 @@ class TlsConnectionTest {
 
     @Test
     void aListenerNamesTheAlertOfItsClient() throws Exception {
+        assumeTrue(!isForeign, "the connection may end before another thread has read the alert");
         connect(tls(STRANGER, Map.of()), anonymous());
 
         assertThat(server.closed.get())
@@ -379,6 +412,48 @@ class TlsConnectionTest {
 
         assertThat(server.closed.get()).hasMessageContaining("the peer speaks TLS");
         assertThat(client.closed.get()).hasMessageContaining("does its listener use TLS?");
+    }
+
+    @Test
+    void aSourceThatThrowsEndsItsConnection() throws Exception {
+        assumeTrue(isForeign);
+        connect(
+                Tls.of(source(isClient -> {
+                    throw new NoClassDefFoundError("kafka/Gone");
+                })),
+                anonymous());
+
+        assertThat(server.closed.get())
+                .hasMessage("the TLS engine has failed: java.lang.NoClassDefFoundError: kafka/Gone");
+        assertThat(server.subject).isNotDone();
+    }
+
+    /** The JDK's engine keeps its lock meanwhile, which closing it takes. */
+    @Test
+    void aConnectionClosesWhileItsTrustManagerHangs() throws Exception {
+        assumeTrue(isForeign);
+        CompletableFuture<Boolean> asked = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        InvocationHandler hanging = (proxy, method, arguments) -> asked.complete(true) && released.join() ? null : "";
+        SSLContext context = SSLContext.getInstance("TLS");
+        Object trust =
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {X509TrustManager.class}, hanging);
+        context.init(null, new TrustManager[] {(TrustManager) trust}, null);
+        connect(broker(), Tls.of(source(isClient -> {
+            SSLEngine dialing = context.createSSLEngine();
+            dialing.setUseClientMode(true);
+            return dialing;
+        })));
+        try {
+            asked.get();
+            Connection connection = client.opened.get();
+            connection.loop().execute(connection::close);
+
+            assertThat(client.closed.get()).isNull();
+            assertThat(client.subject).isNotDone();
+        } finally {
+            released.complete(true);
+        }
     }
 
     private static final class End implements ConnectionHandler {
