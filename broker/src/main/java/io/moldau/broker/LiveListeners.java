@@ -180,6 +180,7 @@ public final class LiveListeners implements OpenListeners {
             endpoints = resolve(wanted);
         } catch (UncheckedIOException e) {
             server().unbind(opened);
+            loaded.discard();
             server().start(closed, listeners.secured());
             throw e;
         }

@@ -1,6 +1,7 @@
 package io.moldau.plugins;
 
 import io.moldau.broker.plugin.AuthenticationPlugins;
+import io.moldau.broker.plugin.EngineFactory;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
@@ -19,8 +20,11 @@ public final class KafkaPlugins implements Plugins {
     private volatile Map<String, String> known = Map.of();
     private final PluginHost host = new PluginHost();
     private final AuthenticationAdapter authentication = new AuthenticationAdapter(host);
+    private final TlsAdapter tls = new TlsAdapter();
+
+    /** The security providers come first: the others may load a key store or a mechanism. */
     private final List<Adapter> adapters =
-            List.of(authentication, new PolicyAdapter(), new AuthorizerAdapter(), new ReporterAdapter());
+            List.of(tls, authentication, new PolicyAdapter(), new AuthorizerAdapter(), new ReporterAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}
@@ -68,6 +72,11 @@ public final class KafkaPlugins implements Plugins {
             eachAlone("follow a change of the settings", adapter -> adapter.reconfigure(host, config));
             host.reconfigure();
         }
+    }
+
+    @Override
+    public EngineFactory engines(BrokerConfig config, Endpoint listener) {
+        return tls.engines(host, config, listener);
     }
 
     @Override

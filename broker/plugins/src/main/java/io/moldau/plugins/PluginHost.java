@@ -242,6 +242,17 @@ final class PluginHost {
         }
     }
 
+    /**
+     * Reconfigures and closes what stands for a plug-in of a listener, as if {@link #create} had made it.
+     *
+     * @param applied the settings with which it is configured
+     */
+    void adopt(String key, String className, Reconfigurable instance, String listener, BrokerConfig applied) {
+        Named name = new Named(key, key, className);
+        instances.push(new Instance(name, instance));
+        reconfigurables.add(name, instance, listener, applied);
+    }
+
     /** Closes an instance before the broker stops, as when its listener is removed. Blocks for a bounded time. */
     void release(Object instance) {
         Instance known = find(instance);

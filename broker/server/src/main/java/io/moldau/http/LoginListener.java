@@ -4,6 +4,7 @@ import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.Settings;
+import io.moldau.config.SslConfig;
 import io.moldau.config.TokenConfig;
 import io.moldau.http.Login.Credentials;
 import java.util.ArrayList;
@@ -54,6 +55,15 @@ final class LoginListener {
         common.put("bootstrap.servers", listener.hostAndPort());
         if (TRUST_KEYS.stream().noneMatch(file::containsKey)) {
             Settings own = broker.ofListener(listener.listener());
+            String factory = SslConfig.engineFactoryIn(own);
+            if (listener.security().hasTls()
+                    && factory != null
+                    && TRUST_KEYS.stream().noneMatch(own::isSet)) {
+                throw new ConfigException("moldau.http.login.enable=true: visitors log in at listener "
+                        + listener.listener() + ", whose certificate comes from " + SslConfig.ENGINE_FACTORY + "="
+                        + factory + "; the console loads no plug-in, so set ssl.truststore.* for that certificate in"
+                        + " the file of moldau.http.client.config");
+            }
             common.putIfAbsent(IDENTIFICATION, own.getString(IDENTIFICATION));
             TRUST_KEYS.stream().filter(own::isSet).forEach(key -> common.put(key, own.getString(key)));
         }

@@ -1,6 +1,7 @@
 package io.moldau.server;
 
 import io.moldau.broker.plugin.AuthenticationPlugins;
+import io.moldau.broker.plugin.EngineFactory;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
@@ -95,6 +96,12 @@ final class LazyPlugins implements Plugins {
             load();
         }
         return loaded.authentication();
+    }
+
+    @Override
+    public @Nullable EngineFactory engines(BrokerConfig config, Endpoint listener) {
+        loadFor(config);
+        return loaded.engines(config, listener);
     }
 
     @Override

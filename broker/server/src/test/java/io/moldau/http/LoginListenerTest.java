@@ -21,6 +21,21 @@ class LoginListenerTest {
         return new LoginListener(config.settings(), config.network().advertised(), file);
     }
 
+    @Test
+    void aListenerWithAnEngineFactoryNeedsATrustStoreInTheClientFile() {
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "listeners", "PLAINTEXT://localhost:9092,SASL_SSL://localhost:9094",
+                "sasl.enabled.mechanisms", "PLAIN",
+                "listener.name.sasl_ssl.ssl.engine.factory.class", "x.Engines"));
+        var advertised = config.network().advertised();
+
+        assertThatThrownBy(() -> new LoginListener(config.settings(), advertised, Map.of()))
+                .hasMessageContainingAll("SASL_SSL", "x.Engines", "ssl.truststore.*", "moldau.http.client.config");
+        assertThat(new LoginListener(config.settings(), advertised, Map.of("ssl.truststore.location", "own.jks"))
+                        .clientProperties(new Credentials("PLAIN", "alice", "secret")))
+                .containsEntry("ssl.truststore.location", "own.jks");
+    }
+
     /** A listener without SASL would accept every password. */
     @Test
     void visitorsUseASaslListenerWhateverTheClientFileSays() {

@@ -1,11 +1,12 @@
 package io.moldau.broker.plugin;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import io.moldau.protocol.metrics.Counters;
+import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -98,6 +99,24 @@ public final class Plugin<P> {
     public <T> void call(
             String lane, Function<P, T> work, Loop loop, BiConsumer<@Nullable T, @Nullable Throwable> done) {
         new Call<>(done).begin(lane, work, loop);
+    }
+
+    /** {@link #call} in one lane, for those who know no plug-ins. The work must not throw a checked exception. */
+    public Background lane(String name) {
+        return new Background() {
+            @Override
+            public <T> void run(Callable<T> work, Loop loop, BiConsumer<@Nullable T, @Nullable Throwable> done) {
+                call(name, any -> unchecked(work), loop, done);
+            }
+        };
+    }
+
+    private static <T> T unchecked(Callable<T> work) {
+        try {
+            return work.call();
+        } catch (Exception e) {
+            throw e instanceof RuntimeException thrown ? thrown : new IllegalStateException(e);
+        }
     }
 
     /** Runs and counts a call on this thread, which is no loop. */

@@ -70,6 +70,16 @@ public interface Plugins extends AutoCloseable {
         return null;
     }
 
+    /**
+     * Creates and configures the factory for a listener whose TLS settings name a plug-in. Blocks.
+     *
+     * @return null where no plug-in can be loaded
+     * @throws io.moldau.config.ConfigException that names the key and the class, if it cannot work
+     */
+    default @Nullable EngineFactory engines(BrokerConfig config, Endpoint listener) {
+        return null;
+    }
+
     /** Closes the plug-ins, after the broker has stopped. Blocks for a bounded time. */
     @Override
     default void close() {}

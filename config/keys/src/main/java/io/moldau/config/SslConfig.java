@@ -23,6 +23,15 @@ public record SslConfig(
         String endpointIdentification,
         ClientAuth clientAuth) {
 
+    /** The key that names a plug-in which makes the engines of a listener. */
+    public static final String ENGINE_FACTORY = "ssl.engine.factory.class";
+
+    /** The value of {@link #ENGINE_FACTORY} that is built in. */
+    public static final String DEFAULT_ENGINE_FACTORY = "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
+
+    /** The key that names plug-ins which create security providers. */
+    public static final String PROVIDERS = "security.providers";
+
     /** Whether a listener asks its clients for certificates. */
     public enum ClientAuth {
         NONE,
@@ -60,6 +69,17 @@ public record SslConfig(
         public String toString() {
             return location == null ? prefix + ".*" : prefix + ".location=" + location;
         }
+    }
+
+    /** The plug-in that makes the engines of a listener with these settings, or null. */
+    public static @Nullable String engineFactoryIn(Settings listener) {
+        String name = text(listener, ENGINE_FACTORY);
+        return DEFAULT_ENGINE_FACTORY.equals(name) ? null : name;
+    }
+
+    /** Whether plug-ins take part in the handshakes of a listener with these settings. */
+    public static boolean hasPlugIns(Settings listener) {
+        return engineFactoryIn(listener) != null || text(listener, PROVIDERS) != null;
     }
 
     /** The TLS settings of a client. */

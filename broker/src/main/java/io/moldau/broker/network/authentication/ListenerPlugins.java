@@ -2,6 +2,7 @@ package io.moldau.broker.network.authentication;
 
 import io.moldau.broker.plugin.AuthenticationPlugins;
 import io.moldau.broker.plugin.AuthenticationPlugins.Served;
+import io.moldau.broker.plugin.EngineFactory;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.plugin.PrincipalPort;
@@ -10,6 +11,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Endpoint;
 import io.moldau.config.Settings;
+import io.moldau.config.SslConfig;
 import io.moldau.protocol.security.ClientMechanism;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.SecurityPort;
@@ -67,6 +69,19 @@ public record ListenerPlugins(SecurityPort port, Plugins plugins, boolean isTria
             return module.interBrokerMechanism(config, listener);
         }
         return port.interBrokerMechanism(broker, listener);
+    }
+
+    /** The factory of a listener whose TLS settings name a plug-in; null in a trial, after which none stays open. */
+    @Nullable
+    EngineFactory engines(BrokerConfig config, Endpoint listener) {
+        EngineFactory factory = plugins.engines(config, listener);
+        if (factory == null && !isTrial) {
+            throw new ConfigException(
+                    SslConfig.ENGINE_FACTORY + ", " + SslConfig.PROVIDERS + ": Moldau loads no plug-ins here");
+        } else if (factory != null && isTrial) {
+            factory.close();
+        }
+        return isTrial ? null : factory;
     }
 
     private @Nullable AuthenticationPlugins moduleFor(Settings broker, String listener) {

@@ -1,6 +1,7 @@
 package io.moldau.broker.network.authentication;
 
 import io.moldau.broker.network.ListenerSecurity;
+import io.moldau.broker.plugin.EngineFactory;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.BrokerConfig;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -50,6 +52,8 @@ public final class Listeners {
     private final Clock clock;
     private final Map<String, ListenerSecurity> listeners = new ConcurrentHashMap<>();
     private final Map<Endpoint, ListenerCertificates> certificates =
+            new ConcurrentSkipListMap<>(Comparator.comparing(Endpoint::listener));
+    private final Map<Endpoint, EngineFactory> factories =
             new ConcurrentSkipListMap<>(Comparator.comparing(Endpoint::listener));
     private ClientSecurity interBroker = ClientSecurity.PLAINTEXT;
 
@@ -100,6 +104,7 @@ public final class Listeners {
             }
         }
         if (!problems.isEmpty()) {
+            discard();
             throw new ConfigException(problems);
         }
     }
@@ -137,7 +142,13 @@ public final class Listeners {
     private void load(Endpoint endpoint, boolean isInterBroker) {
         String name = endpoint.listener();
         Tls tls = null;
-        if (endpoint.security().hasTls()) {
+        if (endpoint.security().hasTls() && SslConfig.hasPlugIns(decrypted.ofListener(name))) {
+            EngineFactory factory = plugins.engines(encrypted, endpoint);
+            if (factory != null) {
+                factories.put(endpoint, factory);
+                tls = Tls.of(factory);
+            }
+        } else if (endpoint.security().hasTls()) {
             var loaded = new ListenerCertificates(endpoint, isInterBroker, decrypted, port, clock);
             certificates.put(endpoint, loaded);
             tls = new Tls(loaded, port.computingThreads("tls-" + name));
@@ -172,7 +183,7 @@ public final class Listeners {
         if (isInterBroker) {
             ClientMechanism login = hasSasl ? plugins.interBroker(encrypted, decrypted, name) : null;
             interBroker = new ClientSecurity(
-                    tls == null ? null : new Tls(tls.context(), port.computingThreads("tls-client")),
+                    tls == null ? null : new Tls(tls.context(), port.computingThreads("tls-client"), tls.foreign()),
                     login == null ? null : new ClientSecurity.Sasl(login, port.waitingThreads("sasl-client")));
         }
     }
@@ -192,14 +203,22 @@ public final class Listeners {
         return new Listeners(config, endpoints, credentials, plugins, clock);
     }
 
+    /** Closes the plug-ins of listeners that never open. Blocks. */
+    public void discard() {
+        factories.values().forEach(EngineFactory::close);
+        factories.clear();
+    }
+
     /** Forgets the closed listeners, and takes over the opened ones. Brokers use none of them. */
     public void replace(List<Endpoint> closed, Listeners opened) {
         for (Endpoint endpoint : closed) {
             listeners.remove(endpoint.listener());
             certificates.remove(endpoint);
+            Optional.ofNullable(factories.remove(endpoint)).ifPresent(EngineFactory::close);
         }
         listeners.putAll(opened.listeners);
         certificates.putAll(opened.certificates);
+        factories.putAll(opened.factories);
         opened.logCertificates();
     }
 
@@ -209,11 +228,13 @@ public final class Listeners {
     }
 
     public boolean hasCertificates() {
-        return !certificates.isEmpty();
+        return !certificates.isEmpty() || !factories.isEmpty();
     }
 
     public void logCertificates() {
         certificates.values().forEach(ListenerCertificates::log);
+        factories.forEach(
+                (endpoint, factory) -> LOG.info("listener {} uses the engines of {}", endpoint.listener(), factory));
     }
 
     /** Reads the stores of each listener again, and keeps those that it cannot use. Blocks. */
@@ -223,6 +244,7 @@ public final class Listeners {
             encrypted = config;
         }
         certificates.values().forEach(each -> each.reload(decrypted));
+        factories.values().forEach(EngineFactory::poll);
     }
 
     /**
@@ -236,16 +258,24 @@ public final class Listeners {
         Settings present = decrypt(before);
         Settings next = decrypt(after);
         certificates.forEach((endpoint, each) -> {
-            String prefix = "listener.name." + endpoint.listener().toLowerCase(Locale.ROOT) + ".ssl.";
             boolean changes = !SslConfig.ofListener(next, endpoint).equals(SslConfig.ofListener(present, endpoint));
-            boolean isNamed =
-                    named.contains(prefix + "keystore.location") || named.contains(prefix + "truststore.location");
-            if ((changes || isNamed)
+            if ((changes || namesStore(named, endpoint))
                     && after.network().listeners().stream()
                             .anyMatch(stays -> stays.listener().equals(endpoint.listener()))) {
                 naming(endpoint, () -> each.verified(next));
             }
         });
+        factories.forEach((endpoint, factory) -> {
+            if (namesStore(named, endpoint)
+                    && SslConfig.ofListener(next, endpoint).equals(SslConfig.ofListener(present, endpoint))) {
+                naming(endpoint, factory::reload);
+            }
+        });
+    }
+
+    private static boolean namesStore(Set<String> named, Endpoint listener) {
+        String prefix = "listener.name." + listener.listener().toLowerCase(Locale.ROOT) + ".ssl.";
+        return named.contains(prefix + "keystore.location") || named.contains(prefix + "truststore.location");
     }
 
     /**
@@ -274,7 +304,7 @@ public final class Listeners {
      * @return reloads them at once; on {@code loop}
      */
     public Runnable keepCurrent(Supplier<BrokerConfig> config, Background background, Loop loop) {
-        if (certificates.isEmpty()) {
+        if (!hasCertificates()) {
             return () -> {};
         }
         Reloads reloads = new Reloads(config, background, loop);
