@@ -104,10 +104,7 @@ public final class BrokerHttp implements AutoCloseable {
         this.settingsOfFile = settings;
         this.configured = advertised;
         this.hasLogin = config.protection().hasLogin();
-        this.credentials = config.clientFile() == null
-                ? Map.of()
-                : ClientFile.read(
-                        Path.of(config.clientFile()), System.getenv(), LoggerFactory.getLogger(BrokerHttp.class)::warn);
+        this.credentials = config.clientFile() == null ? Map.of() : clientFile(config.clientFile());
         this.names = lowerCase(Stream.of(
                         Stream.of(address.host()),
                         config.names().stream(),
@@ -131,6 +128,14 @@ public final class BrokerHttp implements AutoCloseable {
                 config.protection().hasTls()
                         ? new PortCertificates(this::settings, SystemSecurity.INSTANCE, SystemClock.INSTANCE)
                         : null);
+    }
+
+    private static Map<String, String> clientFile(String path) {
+        try {
+            return ClientFile.read(Path.of(path), System.getenv(), LoggerFactory.getLogger(BrokerHttp.class)::warn);
+        } catch (ConfigException e) {
+            throw new ConfigException("moldau.http.client.config: " + e.getMessage(), e);
+        }
     }
 
     private Gate gate(HttpConfig config, Loop loop) {

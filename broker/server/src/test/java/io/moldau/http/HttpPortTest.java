@@ -152,6 +152,14 @@ class HttpPortTest {
 
     /** Recovery may take long, and the console shows how far it is. */
     @Test
+    void aDirectoryAsTheClientFileIsRefusedWithItsKey() {
+        HttpConfig config = new HttpConfig(new HostPort("localhost", 0), List.of(), true, ".");
+
+        assertThatThrownBy(() -> BrokerHttp.open(config, List.of()))
+                .hasMessageStartingWith("moldau.http.client.config: cannot read .: ");
+    }
+
+    @Test
     void aBrokerThatStartsIsKnownUnderItsAdvertisedNames() throws IOException {
         HttpConfig config = new HttpConfig(new HostPort("localhost", 0), List.of("proxy.example"), true, null);
         List<Endpoint> advertised =

@@ -59,6 +59,10 @@ public final class ListenerCertificates implements Supplier<TlsContext> {
      * @throws ConfigException if the key store cannot be used
      */
     public static ListenerCertificates ofHttpPort(Settings broker, SecurityPort files, Clock clock) {
+        if (!SslConfig.ofHttpPort(broker).keyStore().isSet()) {
+            throw new ConfigException("there is no private key; set moldau.http.ssl.keystore.location, or a listener's"
+                    + " ssl.keystore.location or ssl.keystore.key. The port does not use " + SslConfig.ENGINE_FACTORY);
+        }
         ListenerCertificates loaded = new ListenerCertificates(
                 "http", SslConfig::ofHttpPort, TlsContext.Engine.JDK, false, broker, files, clock);
         loaded.logCertificates();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.network.FakeSasl;
+import io.moldau.broker.plugin.EngineFactory;
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.Endpoint;
@@ -18,14 +21,18 @@ import io.moldau.sim.runtime.Timeline;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -266,6 +273,48 @@ class ListenersTest {
         assertThatThrownBy(() -> ListenerCertificates.ofHttpPort(
                         under(stored).settings(), SystemSecurity.INSTANCE, SystemClock.INSTANCE))
                 .hasMessageEndingWith(": moldau.http.ssl.keystore.password is not set");
+    }
+
+    @Test
+    void anHttpPortWithoutAKeyStoreNamesItsOwnKey() {
+        assertThatThrownBy(() -> ListenerCertificates.ofHttpPort(
+                        BrokerConfig.of(Map.of()).settings(), SystemSecurity.INSTANCE, SystemClock.INSTANCE))
+                .hasMessageContainingAll("moldau.http.ssl.keystore.location", " ssl.keystore.location");
+    }
+
+    @Test
+    void aListenerWithAnEngineFactoryNeedsNoKeyStoreAndClosesIt() {
+        properties.put("ssl.engine.factory.class", "x.Engines");
+        BrokerConfig config = under(stored);
+        List<String> calls = new ArrayList<>();
+        InvocationHandler recorder = (proxy, method, arguments) -> {
+            calls.add(method.getName());
+            return method.getName().equals("threadsFor") ? scheduler.background() : null;
+        };
+        Plugins plugins = new Plugins() {
+            @Override
+            public List<Plugin<?>> all() {
+                return List.of();
+            }
+
+            @Override
+            public EngineFactory engines(BrokerConfig any, Endpoint listener) {
+                return (EngineFactory) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {EngineFactory.class}, recorder);
+            }
+        };
+        var endpoints = config.network().listeners();
+        var withPlugins = new ListenerPlugins(SystemSecurity.INSTANCE, plugins, false);
+        var listeners = new Listeners(config, endpoints, FakeSasl.NO_CREDENTIALS, withPlugins, SystemClock.INSTANCE);
+        assertThat(Objects.requireNonNull(listeners.interBroker().tls()).foreign() != null)
+                .isTrue();
+
+        listeners.reload(config);
+        listeners.verify(config, config, Set.of("listener.name.ssl.ssl.keystore.location"));
+        listeners.verifyNextStart(config, config);
+        listeners.replace(endpoints, listeners.load(config, List.of()));
+        assertThat(calls).containsExactly("threadsFor", "poll", "reload", "close", "close");
+        assertThatThrownBy(() -> start(Map.of())).hasMessageContaining("loads no plug-ins here");
     }
 
     @Test
