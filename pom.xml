@@ -58,6 +58,7 @@
     <zstd.version>1.5.7-28</zstd.version>
     <snappy.version>1.1.10.12</snappy.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <asm.version>9.10.1</asm.version>
     <re2j.version>1.8</re2j.version>
     <jline.version>3.30.17</jline.version>
     <picocli.version>4.7.7</picocli.version>
@@ -187,6 +188,7 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -85,7 +85,7 @@ public final class Preflight extends ClusterCommand {
             new WayBackChecks(subject, report).examine(admin);
         } else {
             new VersionChecks(subject, report).examine();
-            new SettingChecks(subject, report).examine();
+            new SettingChecks(subject, console.environment(), report).examine();
             MachineChecks.examine(subject, console.environment(), report);
         }
         new SettingDifferences(subject, report).examine();

@@ -1,14 +1,18 @@
 package io.moldau.cli.preflight;
 
+import io.moldau.broker.network.authentication.ListenerPlugins;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.cli.preflight.BrokerFile.Problem;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
 import io.moldau.config.ConfigKey;
+import io.moldau.config.Endpoint;
 import io.moldau.config.KeyEffect;
 import io.moldau.config.KeyTable;
 import io.moldau.config.PasswordEncoder;
+import io.moldau.config.PluginConfig;
+import io.moldau.config.PluginConfig.Named;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
@@ -16,31 +20,35 @@ import io.moldau.protocol.runtime.system.SystemClock;
 import io.moldau.protocol.security.ScramCredential;
 import io.moldau.protocol.security.ScramCredentials;
 import io.moldau.protocol.security.ScramMechanism;
+import io.moldau.protocol.security.sasl.SaslMechanisms;
 import io.moldau.protocol.security.system.SystemSecurity;
 import io.moldau.report.Untrusted;
 import io.moldau.report.health.Check;
+import io.moldau.server.PluginLoader;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Whether Moldau starts with the settings of a broker, and whether they and those of the topics keep their effect. */
-record SettingChecks(Subject subject, Report report) {
+record SettingChecks(Subject subject, Map<String, String> environment, Report report) {
 
     private static final String NO_START = "Moldau does not start";
     private static final String REMOVE = "; remove the key to start without it";
-    private static final List<String> REPORTERS = List.of("metric.reporters", "kafka.metrics.reporters");
-    private static final String JMX_REPORTER = "org.apache.kafka.common.metrics.JmxReporter";
-    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String SCALA_REPORTERS = "kafka.metrics.reporters";
     private static final String TIERING = "remote.log.storage.system.enable";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
     private static final Pattern PLUG_IN = Pattern.compile("\\.class(\\.name)?=|security\\.providers=|login module");
+    private static final Pattern PROVIDER = Pattern.compile("(config\\.providers\\.\\S+\\.class)=([^\\s:]+)");
 
     /** The listeners are loaded, but admit no client. */
     private static final ScramCredentials NO_USERS = new ScramCredentials() {
@@ -61,16 +69,18 @@ record SettingChecks(Subject subject, Report report) {
         BrokerConfig config = file.config();
         if (config != null && file.isWhole()) {
             warnings(config);
-            listeners(withStored(config));
+            BrokerConfig inForce = withStored(config);
+            plugIns(inForce);
+            listeners(inForce);
         } else {
+            plugIns(null);
             report.gap("the other settings, and the certificates and logins of the listeners: correct the file first");
         }
-        reporters();
         topics();
         otherBrokers();
     }
 
-    /** Whether a line of the broker's validation is about a class that Moldau does not load. */
+    /** Whether a line of the broker's validation is about the class of a plug-in. */
     static boolean isPlugIn(String problem) {
         return PLUG_IN.matcher(problem).find();
     }
@@ -85,14 +95,9 @@ record SettingChecks(Subject subject, Report report) {
                     "turn tiered storage off for every topic, which gives up the records that only it has, then remove"
                             + " the key " + where + "; a cluster that needs those records stays with Kafka");
         } else if (isPlugIn(problem)) {
-            report.obstacle(
-                    "plug_in",
-                    text,
-                    NO_START,
-                    (problem.startsWith(AUTHORIZER)
-                                    ? "store its rules as ACLs, and name Kafka's AclAuthorizer "
-                                    : "name a class of Kafka's own, or none, ")
-                            + where + ", and try that with Kafka; a cluster that needs the plug-in stays with Kafka");
+            if (!isExplainedByItsClasses(problem)) {
+                report.obstacle("plug_in", text, NO_START, "correct the plug-in or its settings " + where);
+            }
         } else {
             report.obstacle("setting", text, NO_START, "correct or remove the setting " + where);
         }
@@ -109,7 +114,7 @@ record SettingChecks(Subject subject, Report report) {
             if (key == null || key.isEffective()) {
                 report.warning(
                         "setting", warning, "Moldau starts, and logs this warning", "correct or remove the setting");
-            } else if (!REPORTERS.contains(name)) {
+            } else if (!name.equals(SCALA_REPORTERS)) {
                 withoutEffect.add(name);
             }
         }
@@ -175,10 +180,16 @@ record SettingChecks(Subject subject, Report report) {
 
     private void listeners(BrokerConfig config) {
         try {
-            Listeners loaded = new Listeners(config, NO_USERS, SystemSecurity.INSTANCE, SystemClock.INSTANCE);
+            Listeners loaded = new Listeners(
+                    config,
+                    config.network().listeners(),
+                    NO_USERS,
+                    new ListenerPlugins(SystemSecurity.INSTANCE, new UncreatedPlugins(), true),
+                    SystemClock.INSTANCE);
             if (!loaded.secured().isEmpty()) {
                 report.examined("Listeners: the certificates and logins of "
-                        + String.join(", ", new TreeSet<>(loaded.secured().keySet())) + " load");
+                        + String.join(", ", new TreeSet<>(loaded.secured().keySet())) + " load"
+                        + (PluginConfig.of(config.settings()).isNeeded() ? ", apart from what plug-ins read" : ""));
             }
         } catch (ConfigException e) {
             for (String problem : e.problems()) {
@@ -196,26 +207,62 @@ record SettingChecks(Subject subject, Report report) {
         }
     }
 
-    private void reporters() {
-        for (String key : REPORTERS) {
-            List<String> classes = Stream.of(
-                            subject.file().written(),
-                            subject.stored(ConfigEntity.broker(subject.broker())),
-                            subject.stored(ConfigEntity.defaultBroker()))
-                    .flatMap(
-                            settings -> Stream.of(settings.getOrDefault(key, "").split(",")))
-                    .map(String::strip)
-                    .filter(name -> !name.isEmpty() && !name.equals(JMX_REPORTER))
-                    .distinct()
-                    .toList();
-            if (!classes.isEmpty()) {
-                report.warning(
-                        "reporter",
-                        key + "=" + String.join(",", classes) + ": Moldau loads no reporters",
-                        "whatever they feed gets no more metrics from this broker",
-                        "read Moldau's metrics through JMX, or from /metrics on moldau.http.port");
+    /** Those of the file and of the stored settings, also if other settings are wrong. */
+    private void plugIns(@Nullable BrokerConfig config) {
+        BrokerFile file = subject.file();
+        Map<String, String> written = new TreeMap<>(file.written());
+        written.putAll(subject.stored(ConfigEntity.defaultBroker()));
+        written.putAll(subject.stored(ConfigEntity.broker(subject.broker())));
+        Set<Named> named = new LinkedHashSet<>(PluginConfig.namedIn(written));
+        if (config != null) {
+            named.addAll(loginModules(config));
+        }
+        classes().examine(List.copyOf(named));
+        String ignored = file.value(SCALA_REPORTERS);
+        if (!ignored.isEmpty()) {
+            report.warning(
+                    "reporter",
+                    SCALA_REPORTERS + "=" + ignored + ": such reporters need Kafka's core, and Moldau ignores them",
+                    "whatever they feed gets no more metrics from this broker",
+                    "read Moldau's metrics through JMX, or from /metrics on moldau.http.port");
+        }
+    }
+
+    private List<Named> loginModules(BrokerConfig config) {
+        Settings settings = new PasswordEncoder(config.settings()).decrypted(reported -> {});
+        List<Named> modules = new ArrayList<>();
+        for (Endpoint endpoint : config.network().listeners()) {
+            String listener = endpoint.listener();
+            if (endpoint.security().hasSasl() && SaslMechanisms.hasPlugIns(settings, listener)) {
+                for (String mechanism : settings.ofListener(listener).getList("sasl.enabled.mechanisms")) {
+                    try {
+                        SaslMechanisms.foreignModules(settings, listener, mechanism)
+                                .forEach(name -> modules.add(new Named("login module", PluginChecks.JAAS, name)));
+                    } catch (ConfigException e) {
+                        report.obstacle(
+                                "listener",
+                                "listener " + listener + ": " + e.getMessage(),
+                                NO_START,
+                                "correct its JAAS entry");
+                    }
+                }
             }
         }
+        return modules;
+    }
+
+    /** A config provider has run, since the file cannot be read without; its classes may tell why it has failed. */
+    private boolean isExplainedByItsClasses(String problem) {
+        Matcher provider = PROVIDER.matcher(problem);
+        return provider.find()
+                && !classes().examine(List.of(new Named(provider.group(1), PluginChecks.PROVIDERS, provider.group(2))));
+    }
+
+    private PluginChecks classes() {
+        return new PluginChecks(
+                PluginLoader::get,
+                () -> KafkaClassPath.of(subject.file().path(), environment, Path.of("/proc")),
+                report);
     }
 
     private void topics() {
@@ -267,13 +314,11 @@ record SettingChecks(Subject subject, Report report) {
         for (int id : cluster.kafkaBrokers()) {
             for (ConfigKey key : KeyTable.broker().keys()) {
                 String value = cluster.value(id, key.name());
-                boolean mayBeRefused =
-                        key.effect() == KeyEffect.REFUSED || key.name().equals(AUTHORIZER);
                 if (id != subject.broker()
-                        && mayBeRefused
+                        && (key.effect() == KeyEffect.REFUSED || isPlugIn(key.name() + "="))
                         && !value.isEmpty()
                         && !value.equals(subject.file().value(key.name()))
-                        && isRefused(key.name(), value)) {
+                        && needsPreflight(key.name(), value)) {
                     refused.computeIfAbsent(key.name() + "=" + value, any -> new ArrayList<>())
                             .add(id);
                 }
@@ -282,14 +327,14 @@ record SettingChecks(Subject subject, Report report) {
         refused.forEach((setting, ids) -> report.warning(
                 "other_broker",
                 LiveCluster.named(ids) + ": " + setting,
-                "Moldau cannot replace a broker with this setting, and does not apply it for the others",
+                "Moldau may be unable to replace a broker with this setting, and does not apply it for the others",
                 "run preflight on the machine of each broker before you replace the first"));
     }
 
-    private static boolean isRefused(String key, String value) {
+    private static boolean needsPreflight(String key, String value) {
         try {
-            BrokerConfig.of(Map.of(key, value));
-            return false;
+            return PluginConfig.of(BrokerConfig.of(Map.of(key, value)).settings())
+                    .isNeeded();
         } catch (ConfigException e) {
             return true;
         }

@@ -12,6 +12,8 @@ import io.moldau.config.ConfigKey;
 import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.KeyEffect;
 import io.moldau.config.KeyTable;
+import io.moldau.config.PluginConfig;
+import io.moldau.config.ReporterConfig;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.cluster.ConfigEntity;
@@ -81,15 +83,23 @@ record WayBackChecks(Subject subject, Report report) {
         }
     }
 
+    private void needsPlugIn(String key) {
+        report.warning(
+                "plug_in",
+                key + " needs a plug-in",
+                "Kafka does not start unless it finds the class, which preflight cannot see",
+                "put its jar into Kafka's libs");
+    }
+
     private void written() {
         BrokerFile file = subject.file();
+        PluginConfig.namedIn(file.written()).forEach(plugin -> needsPlugIn(plugin.setting()));
+        if (file.value(ReporterConfig.KEY).contains(ReporterConfig.CRUISE_CONTROL)) {
+            needsPlugIn(ReporterConfig.KEY);
+        }
         for (Problem problem : file.problems()) {
             if (SettingChecks.isPlugIn(problem.text())) {
-                report.warning(
-                        "plug_in",
-                        problem.key() + " needs a plug-in",
-                        "Kafka does not start unless it finds the class, which preflight cannot see",
-                        "put its jar into Kafka's libs");
+                needsPlugIn(problem.key());
             } else {
                 ConfigKey key = KeyTable.broker().find(problem.key());
                 report.add(

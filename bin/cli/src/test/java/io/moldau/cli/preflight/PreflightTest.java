@@ -21,6 +21,7 @@ import io.moldau.cli.FakeConsole;
 import io.moldau.cli.FakeMetadataStore;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.PasswordEncoder;
+import io.moldau.config.ReporterConfig;
 import io.moldau.config.TopicConfig;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.zookeeper.EmbeddedZooKeeper;
@@ -189,7 +190,9 @@ class PreflightTest {
 
     @Test
     void warningsLeaveItAGo() throws Exception {
-        add("metric.reporters=x.CruiseControl", "num.io.threads=8", "cruise.control.topic=t");
+        add("cruise.control.topic=t");
+        assertThat(checks(report(), "warnings")).contains("setting"); // unless a plug-in may read the key
+        add("metric.reporters=x.CruiseControl", "num.io.threads=8");
         add("zookeeper.connect=127.0.0.1:" + closedPort() + "," + server.address() + chroot);
         node("/admin/delete_topics/old", "");
         node("/admin/preferred_replica_election", "{}");
@@ -202,9 +205,17 @@ class PreflightTest {
         JsonNode report = report();
         assertThat(report.path("verdict").asText()).isEqualTo("go");
         assertThat(checks(report, "warnings"))
-                .contains("reporter", "no_effect", "setting", "default", "zookeeper_server", "pending_deletion")
+                .contains("reporter", "no_effect", "default", "zookeeper_server", "pending_deletion")
                 .contains("pending_election", "topic_setting", "other_broker", "unassigned_log")
                 .contains("foreign_directory", "stray");
+    }
+
+    @Test
+    void cruiseControlsReporterIsBuiltInAndOnlyKafkaNeedsItsJar() throws IOException {
+        add("metric.reporters=" + ReporterConfig.CRUISE_CONTROL);
+
+        assertThat(checks(report(), "warnings")).doesNotContain("reporter");
+        assertThat(checks(report(BACK), "warnings")).contains("plug_in");
     }
 
     @Test
