@@ -69,7 +69,7 @@ final class QuorumGraph implements Part {
         this.clusterId =
                 BrokerIdentity.read(ports.disks(), config.brokerId(), null).clusterId();
         ListenerPlugins plugins = new ListenerPlugins(ports.security(), ports.plugins(), false);
-        this.users = new BrokerUsers(config, plugins);
+        this.users = new BrokerUsers(config, listener -> plugins.interBroker(config, config.settings(), listener));
         this.listeners = new Listeners(
                 config, List.of(config.network().interBroker().orElseThrow()), users, plugins, ports.clock());
         RpcOptions options = new RpcOptions(

@@ -1,7 +1,5 @@
 package io.moldau.broker.security.credentials;
 
-import io.moldau.broker.network.authentication.ListenerPlugins;
-import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.membership.Feed;
@@ -19,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +30,15 @@ public final class BrokerUsers implements ScramCredentials {
 
     /** Has no users unless brokers authenticate with SCRAM. Blocks. */
     public BrokerUsers(BrokerConfig config, SecurityPort port) {
-        this(config, new ListenerPlugins(port, Plugins.NONE, false));
+        this(config, (String listener) -> port.interBrokerMechanism(config.settings(), listener));
     }
 
     /** The same for a broker whose login may be a plug-in. */
-    public BrokerUsers(BrokerConfig config, ListenerPlugins plugins) {
+    public BrokerUsers(BrokerConfig config, Function<String, @Nullable ClientMechanism> loginOfListener) {
         Optional<ClientMechanism> mechanism = config.network()
                 .interBroker()
                 .filter(listener -> listener.security().hasSasl())
-                .map(listener -> plugins.interBroker(config, config.settings(), listener.listener()));
+                .map(listener -> loginOfListener.apply(listener.listener()));
         this.mechanismName = mechanism.map(ClientMechanism::name).orElse("");
         this.users = mechanism.map(ClientMechanism::configuredUsers).orElse(Map.of());
     }
