@@ -1,26 +1,26 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.security.PluginAclsHandler;
-import io.moldau.broker.api.security.AskAuthorizerHandler;
-import io.moldau.broker.security.acl.AclAdminPort;
-import io.moldau.broker.security.acl.AuthorizerPort;
-import io.moldau.broker.plugin.Plugin;
-import io.moldau.config.AuthorizerConfig;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
+import io.moldau.broker.api.security.AskAuthorizerHandler;
 import io.moldau.broker.api.security.CreateAclsHandler;
 import io.moldau.broker.api.security.DeleteAclsHandler;
 import io.moldau.broker.api.security.DescribeAclsHandler;
 import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
+import io.moldau.broker.api.security.PluginAclsHandler;
 import io.moldau.broker.api.security.RefusedApi;
 import io.moldau.broker.api.security.TokenGuard;
 import io.moldau.broker.network.authentication.ListenerPlugins;
 import io.moldau.broker.network.authentication.Listeners;
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.security.SecurityView;
+import io.moldau.broker.security.acl.AclAdminPort;
 import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.credentials.StoredCredentials;
 import io.moldau.broker.security.credentials.TokenFeed;
 import io.moldau.broker.security.credentials.TokenWriter;
+import io.moldau.config.AuthorizerConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Settings;
 import io.moldau.config.TokenConfig;
@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param acls null without an authorizer, and if that is a plug-in
  */
-record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, boolean hasPlugin, TokenFeed tokens, List<ApiHandler<?>> handlers)
+record SecurityGraph(
+        Listeners listeners, @Nullable AclFeed acls, boolean hasPlugin, TokenFeed tokens, List<ApiHandler<?>> handlers)
         implements Part, SecurityView {
 
     /** Loads certificates, credentials and ACLs, and keeps the latter two current; on the controller loop. */
@@ -109,7 +110,12 @@ record SecurityGraph(Listeners listeners, @Nullable AclFeed acls, boolean hasPlu
 
     @Override
     public boolean hasHostAcls(Principal principal) {
-        return hasPlugin || (acls != null && acls.image().dependsOnHost(principal.toString()));
+        if (hasPlugin || acls == null) {
+            return hasPlugin;
+        }
+        // A principal builder may give the visitor any name.
+        boolean hasBuilder = listeners.secured().values().stream().anyMatch(listener -> listener.builder() != null);
+        return hasBuilder ? acls.image().namesHosts() : acls.image().dependsOnHost(principal.toString());
     }
 
     /** Starts feeds; completes when each has succeeded once. */

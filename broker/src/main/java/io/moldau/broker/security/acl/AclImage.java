@@ -96,6 +96,13 @@ public final class AclImage {
                         .anyMatch(acl -> !acl.entry().host().equals(AclEntry.ANY_HOST));
     }
 
+    /** Whether a decision for any principal may depend on its host. Visits all ACLs. */
+    public boolean namesHosts() {
+        return all().flatMap(each -> each.getValue().byPrincipal().values().stream())
+                .flatMap(List::stream)
+                .anyMatch(acl -> !acl.entry().host().equals(AclEntry.ANY_HOST));
+    }
+
     /** The ACLs that a filter selects. */
     public List<AclBinding> list(AclFilter filter) {
         return all().filter(each -> filter.matches(each.getKey()))
