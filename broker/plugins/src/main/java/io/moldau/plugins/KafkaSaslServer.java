@@ -110,7 +110,9 @@ final class KafkaSaslServer implements ServerMechanism {
                 return new Step(challenge, server.isComplete() ? identityOf(server) : null);
             } catch (SaslAuthenticationException e) {
                 // Its message is meant for the client. Kafka's PLAIN wraps whatever the handler throws in one.
-                if (e.getCause() != null && mechanism.equals("PLAIN")) {
+                if (e.getCause() != null
+                        && !(e.getCause() instanceof SaslAuthenticationException)
+                        && mechanism.equals("PLAIN")) {
                     throw new IllegalStateException(e.getCause());
                 }
                 throw new AuthenticationException(String.valueOf(e.getMessage()), asText(e.getCause()));

@@ -64,6 +64,7 @@ final class SaslPlugins {
     private final Map<String, String> named = new HashMap<>();
 
     private final Map<String, Plugin<?>> offered = new HashMap<>();
+    private final Map<String, AuthenticateCallbackHandler> handlers = new HashMap<>();
     private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
     private @Nullable LoginManager login;
     private @Nullable Served server;
@@ -211,21 +212,28 @@ final class SaslPlugins {
         });
     }
 
+    /** A listener that cannot open is tried again and again, which must not pile up instances. */
     private AuthenticateCallbackHandler handler(
             String key, String blamed, Supplier<AuthenticateCallbackHandler> otherwise) {
-        JaasContext jaas = jaas(blamed);
-        AuthenticateCallbackHandler handler = named.containsKey(key)
-                ? host.create(setting(key), className(key), AuthenticateCallbackHandler.class)
-                : otherwise.get();
-        if (!(handler instanceof AutoCloseable)) {
-            open.add(handler::close);
-        }
-        host.run(
-                setting(blamed),
-                className(blamed),
-                "configure",
-                () -> handler.configure(values, mechanism, jaas.configurationEntries()));
-        return handler;
+        return handlers.computeIfAbsent(key, absent -> {
+            JaasContext jaas = jaas(blamed);
+            AuthenticateCallbackHandler handler = named.containsKey(key)
+                    ? host.create(setting(key), className(key), AuthenticateCallbackHandler.class)
+                    : otherwise.get();
+            AutoCloseable closing = handler instanceof AutoCloseable itself ? itself : handler::close;
+            try {
+                host.run(
+                        setting(blamed),
+                        className(blamed),
+                        "configure",
+                        () -> handler.configure(values, mechanism, jaas.configurationEntries()));
+            } catch (ConfigException e) {
+                host.release(closing);
+                throw e;
+            }
+            open.add(closing);
+            return handler;
+        });
     }
 
     /** Kafka's own logins, whose threads renew tokens and tickets by {@code sasl.login.refresh.*}. */
