@@ -372,6 +372,39 @@
                   </artifactItems>
                 </configuration>
               </execution>
+              <execution>
+                <id>plugin-strimzi</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-strimzi</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-oauth-common</artifactId><version>0.18.1</version></artifactItem>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-oauth-client</artifactId><version>0.18.1</version></artifactItem>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-oauth-server</artifactId><version>0.18.1</version></artifactItem>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-oauth-server-plain</artifactId><version>0.18.1</version></artifactItem>
+                    <artifactItem><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.0.2</version></artifactItem>
+                    <artifactItem><groupId>com.jayway.jsonpath</groupId><artifactId>json-path</artifactId><version>2.9.0</version></artifactItem>
+                    <artifactItem><groupId>net.minidev</groupId><artifactId>json-smart</artifactId><version>2.5.2</version></artifactItem>
+                    <artifactItem><groupId>net.minidev</groupId><artifactId>accessors-smart</artifactId><version>2.5.2</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.16.2</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.16.2</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.16.2</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+              <execution>
+                <id>plugin-keycloak</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-keycloak</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-oauth-keycloak-authorizer</artifactId><version>0.18.1</version></artifactItem>
+                    <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>3.9.2</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -8,8 +8,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.moldau.broker.api.control.QuorumOnly;
+import io.moldau.broker.plugin.HeldCalls;
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.plugin.PluginMetric;
+import io.moldau.broker.plugin.PrincipalPort;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.HostPort;
+import io.moldau.config.SecurityProtocol;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.RequestHeader;
@@ -26,6 +31,7 @@ import io.moldau.protocol.message.SaslHandshakeRequest;
 import io.moldau.protocol.message.SaslHandshakeResponse;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
+import io.moldau.protocol.security.ServerMechanism;
 import io.moldau.protocol.transport.Connection;
 import io.moldau.protocol.transport.ConnectionHandler;
 import io.moldau.protocol.transport.ConnectionOptions;
@@ -87,6 +93,9 @@ class AuthenticatorTest {
 
     /** The users of the requests that have reached a handler. */
     private final List<String> served = new ArrayList<>();
+
+    private final HeldCalls lanes = new HeldCalls(scheduler.background());
+    private @Nullable Plugin<?> handlerPlugin;
 
     private SocketServer server = server(this::handle);
 
@@ -432,6 +441,118 @@ class AuthenticatorTest {
             logger.detachAppender(log);
             logger.setLevel(null);
         }
+    }
+
+    /** Restarts with plug-ins: a handler that throws for "broken", and a builder. */
+    private void startWithPlugins(SecurityProtocol protocol, PrincipalPort builder) {
+        server.unbind();
+        server = server(this::handle);
+        ListenerSecurity fake = FakeSasl.listener(users, 0, scheduler.background());
+        ServerMechanism known =
+                Objects.requireNonNull(fake.mechanisms().get(FakeSasl.NAME)).server();
+        ServerMechanism handler = () -> message -> {
+            String user = new String(message, UTF_8).replace("\0", "");
+            if (user.equals("broken")) {
+                throw new IllegalStateException("hunter2");
+            }
+            return known.begin().evaluate(user.getBytes(UTF_8));
+        };
+        handlerPlugin = lanes.offer(handler, scheduler.clock());
+        var mechanism = new ListenerSecurity.Mechanism(handler, scheduler.background(), 0, handlerPlugin);
+        var limits = new ListenerSecurity.Limits(100_000, 10L * HeldCalls.TIMEOUT_MS, 100);
+        server.start(Map.of(
+                "SASL_PLAINTEXT",
+                new ListenerSecurity(
+                        protocol,
+                        null,
+                        fake.principalRules(),
+                        Map.of("PLAIN", mechanism),
+                        limits,
+                        lanes.offer(builder, scheduler.clock()))));
+    }
+
+    private static Identity renamed(PrincipalPort.Client client) {
+        String name = client.sasl() == null
+                ? "host"
+                : client.sasl().identity().principal().name();
+        if (name.equals("bob")) {
+            throw new IllegalStateException("hunter2");
+        }
+        return Identity.of(Principal.user("my-" + name));
+    }
+
+    private Peer plain(String user) {
+        return new Peer()
+                .send(new SaslHandshakeRequest("PLAIN"), 1)
+                .send(new SaslAuthenticateRequest(("\0" + user + "\0").getBytes(UTF_8)), 1);
+    }
+
+    @Test
+    void aPlugInThatThrowsRefusesWithoutItsCause() {
+        startWithPlugins(SecurityProtocol.SASL_PLAINTEXT, AuthenticatorTest::renamed);
+        List<Peer> peers = Stream.of("broken", "bob", "mallory", "alice")
+                .map(user -> plain(user).send(METADATA, 1))
+                .toList();
+        scheduler.advance(1_000);
+
+        assertThat(served).containsExactly("my-alice");
+        assertThat(peers.subList(0, 3))
+                .allMatch(peer -> peer.closed)
+                .map(peer -> peer.lastAuthentication().errorMessage())
+                .containsExactly(
+                        "Authentication failed: the credentials could not be verified",
+                        "Authentication failed: the credentials could not be verified",
+                        "no such user");
+        assertThat(Objects.requireNonNull(handlerPlugin).counts().get(PluginMetric.ERRORS))
+                .as("wrong credentials are no error of the plug-in")
+                .isOne();
+    }
+
+    @Test
+    void aHandlerThatHangsDelaysOneUserWhoMayTryAgain() {
+        startWithPlugins(SecurityProtocol.SASL_PLAINTEXT, AuthenticatorTest::renamed);
+        lanes.hold("User:token");
+        Peer waiting = plain("token").send(METADATA, 1);
+        plain("alice").send(METADATA, 1);
+        assertThat(served).containsExactly("my-alice");
+        assertThat(waiting.closed).isFalse();
+
+        scheduler.advance(HeldCalls.TIMEOUT_MS);
+        lanes.release();
+        scheduler.advance(1_000);
+
+        assertThat(waiting.closed).isTrue();
+        assertThat(waiting.frames).as("a client gives up after a refusal").hasSize(1);
+        assertThat(served).containsExactly("my-alice");
+    }
+
+    @Test
+    void withoutSaslRequestsWaitForTheBuilder() {
+        startWithPlugins(SecurityProtocol.PLAINTEXT, AuthenticatorTest::renamed);
+        scheduler.delayBackground(50);
+        new Peer().send(METADATA, 1).send(METADATA, 1);
+        assertThat(served).isEmpty();
+
+        scheduler.advance(1_000);
+
+        assertThat(served).containsExactly("my-host", "my-host");
+    }
+
+    @Test
+    void withoutSaslABuilderThatFailsOrHangsEndsTheConnection() {
+        startWithPlugins(SecurityProtocol.PLAINTEXT, client -> {
+            throw new IllegalStateException("broken");
+        });
+        Peer failing = new Peer().send(METADATA, 1);
+        assertThat(failing.closed).isTrue();
+        scheduler.delayBackground(2 * HeldCalls.TIMEOUT_MS);
+        Peer waiting = new Peer().send(METADATA, 1);
+
+        scheduler.advance(HeldCalls.TIMEOUT_MS);
+
+        assertThat(waiting.closed).isTrue();
+        assertThat(served).isEmpty();
+        assertThat(count(ConnectionMetric.AUTHENTICATION_FAILED)).isEqualTo(2);
     }
 
     private long count(ConnectionMetric metric) {
