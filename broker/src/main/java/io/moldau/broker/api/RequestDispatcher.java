@@ -110,7 +110,7 @@ public final class RequestDispatcher implements RequestHandler {
         int version = header.apiVersion();
         if (handler == null) {
             request.disconnect(header.apiKey().apiName() + " is not offered");
-        } else if (plugin != null && header.apiKey() != ApiKey.API_VERSIONS && !plugin.isReady(request.listener())) {
+        } else if (plugin != null && waitsForPlugin(header.apiKey()) && !plugin.isReady(request.listener())) {
             request.disconnect("the authorizer is not ready for this listener");
         } else if (version >= handler.lowestVersion() && version <= handler.highestVersion()) {
             dispatch(request, handler);
@@ -121,9 +121,16 @@ public final class RequestDispatcher implements RequestHandler {
         }
     }
 
+    private static boolean waitsForPlugin(ApiKey api) {
+        return api != ApiKey.API_VERSIONS && api != ApiKey.QUORUM_SEND;
+    }
+
     private Access accessOf(Request request) {
         if (plugin != null) {
-            return plugin.accessOf(request.caller(), request.grants());
+            // The handler of QuorumSend admits only super users, and no outage of a plug-in may stop the quorum.
+            return request.header().apiKey() == ApiKey.QUORUM_SEND
+                    ? Access.UNRESTRICTED
+                    : plugin.accessOf(request.caller(), request.grants());
         }
         return acls == null
                 ? Access.UNRESTRICTED
