@@ -87,8 +87,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
         boolean byId = request.header().apiVersion() >= TopicProduceData.TOPIC_ID_SINCE;
         for (TopicProduceData topic : body.topicData()) {
             String name = byId ? cluster.get().nameOf(topic.topicId()) : topic.name();
-            if (!byId || !name.isEmpty()) {
-                access.ask(Permission.WRITE_TOPIC, topic.partitionData(), partition -> name);
+            if ((!byId || !name.isEmpty()) && !topic.partitionData().isEmpty()) {
+                // Kafka counts one reference for the topic, not one for each partition.
+                access.ask(Permission.WRITE_TOPIC, List.of(topic), each -> name);
             }
         }
     }
