@@ -15,7 +15,7 @@ final class AuthorizerAdapter implements Adapter {
 
     private static final String KEY = AuthorizerConfig.CLASS;
 
-    private record ServerInfo(
+    record ServerInfo(
             ClusterResource clusterResource,
             int brokerId,
             List<org.apache.kafka.common.Endpoint> endpoints,

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.security;
 
+import java.util.Objects;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.plugin.Plugin;
@@ -52,14 +53,20 @@ public final class PluginAclsHandler<Q extends ApiMessage> implements ApiHandler
     public void handle(Request request, Q message) {
         Caller caller = request.caller();
         answer(request, plugin, acls -> {
-            request.requireAwaited();
-            return operation.apply(acls, caller, message);
+            try {
+                request.requireAwaited();
+                return operation.apply(acls, caller, message);
+            } catch (ApiException refused) {
+                // No fault of the plug-in: many have no ACLs, and throw.
+                return Objects.requireNonNull(failure(message, refused));
+            }
         });
     }
 
     /** Answers a request with what a plug-in returns, in a lane that no decision waits in. */
     static <P> void answer(Request request, Plugin<P> plugin, Function<P, ApiMessage> work) {
-        plugin.call("ACLs", work, request.loop(), (response, failure) -> {
+        String lane = request.header().apiKey() + " of " + request.identity().principal();
+        plugin.call(lane, work, request.loop(), (response, failure) -> {
             if (response == null) {
                 throw error(plugin, failure);
             }
@@ -68,11 +75,8 @@ public final class PluginAclsHandler<Q extends ApiMessage> implements ApiHandler
         request.parked();
     }
 
-    /** The text of another failure is not passed on: a plug-in's code would make it, on this loop. */
+    /** The text of a failure is not passed on: it may have a secret. */
     private static ApiException error(Plugin<?> plugin, @Nullable Throwable failure) {
-        if (failure instanceof ApiException known) {
-            return known;
-        }
         return failure instanceof TimeoutException || failure instanceof RejectedExecutionException
                 ? new ApiException(ErrorCode.REQUEST_TIMED_OUT, plugin + " has not answered in time")
                 : new ApiException(ErrorCode.UNKNOWN_SERVER_ERROR, plugin + " has failed; see the broker's log");
