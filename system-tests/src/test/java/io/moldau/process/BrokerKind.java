@@ -1,9 +1,9 @@
 package io.moldau.process;
 
-import java.util.Map;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The two broker programs, and how to start each with a server.properties. */
 public enum BrokerKind {
@@ -41,7 +41,8 @@ public enum BrokerKind {
     /** Starts a broker, with its output in {@code directory}, and does not wait for it. */
     public abstract JavaProcess launch(Host host, Path directory, Path settings, List<String> jvmOptions);
 
-    static JavaProcess launchKafka(
+    /** Starts the Kafka on a class path; {@code plugins} is empty, or the end of that path. */
+    public static JavaProcess launchKafka(
             Host host, Path directory, Path settings, List<String> jvmOptions, String classPath, String plugins) {
         List<String> options = new ArrayList<>(jvmOptions);
         if (!plugins.isEmpty()) {
@@ -65,7 +66,8 @@ public enum BrokerKind {
         return launchMoldau(host, directory, settings, jvmOptions, classPath, "");
     }
 
-    static JavaProcess launchMoldau(
+    /** The same with {@code plugins}, unless that is empty, in the variable CLASSPATH. */
+    public static JavaProcess launchMoldau(
             Host host, Path directory, Path settings, List<String> jvmOptions, String classPath, String plugins) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.addAll(List.of(

@@ -75,9 +75,14 @@ public final class ClassPaths {
 
     /** Jackson and jose4j, which an application adds to kafka-clients to get tokens from an OAuth endpoint. */
     public static String oauthLibraries() {
+        return kafkaJars("(jackson-(core|databind|annotations)|jose4j)-.*");
+    }
+
+    /** The jars of Kafka 3.9.2 whose names match. */
+    public static String kafkaJars(String names) {
         try (Stream<Path> jars = Files.list(oracleDirectory("kafka-3.9.2"))) {
-            return jars.map(Path::toString)
-                    .filter(jar -> jar.matches(".*/(jackson-(core|databind|annotations)|jose4j)-[^/]*"))
+            return jars.filter(jar -> String.valueOf(jar.getFileName()).matches(names))
+                    .map(Path::toString)
                     .sorted()
                     .collect(Collectors.joining(File.pathSeparator));
         } catch (IOException e) {
