@@ -1,5 +1,6 @@
 package io.moldau.bench;
 
+import io.moldau.plugin.OwnPlugins;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.ClassPaths;
@@ -98,10 +99,16 @@ final class ThreeBrokers implements AutoCloseable {
                 id,
                 switch (mode) {
                     case KAFKA_KRAFT -> KraftBroker.launch(home(id), settings(id), jvmOptions());
-                    case KAFKA_ZOOKEEPER -> BrokerKind.KAFKA.launch(Host.LOCAL, home(id), settings(id), jvmOptions());
+                    case KAFKA_ZOOKEEPER ->
+                        BrokerKind.launchKafka(
+                                Host.LOCAL, home(id), settings(id), jvmOptions(), ClassPaths.kafka(), plugins());
                     case MOLDAU_QUORUM, MOLDAU_ZOOKEEPER ->
-                        BrokerKind.launchMoldau(Host.LOCAL, home(id), settings(id), jvmOptions(), moldau());
+                        BrokerKind.launchMoldau(Host.LOCAL, home(id), settings(id), jvmOptions(), moldau(), plugins());
                 });
+    }
+
+    private String plugins() {
+        return moreSettings.containsKey("authorizer.class.name") ? OwnPlugins.jar() : "";
     }
 
     private String moldau() throws IOException {
