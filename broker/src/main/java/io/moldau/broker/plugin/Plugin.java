@@ -9,9 +9,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One plug-in, whose code may block, hang or throw. Any thread.
@@ -23,6 +26,10 @@ public final class Plugin<P> {
     /** A call that takes so long is slow. */
     public static final int SLOW_MS = 100;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Plugin.class);
+    private static final int LOG_INTERVAL_MS = 60_000;
+
+    private final AtomicLong nextLogMs = new AtomicLong(Long.MIN_VALUE);
     private final String key;
     private final String className;
     private final P port;
@@ -128,6 +135,7 @@ public final class Plugin<P> {
             return lanes.here(work);
         } catch (Throwable e) {
             countError(e);
+            log(e);
             throw e;
         } finally {
             running.remove(call);
@@ -138,6 +146,15 @@ public final class Plugin<P> {
                 counts.increment(PluginMetric.SLOW);
                 counts.add(PluginMetric.SLOW_MICROS, micros);
             }
+        }
+    }
+
+    /** Not on a loop, as the text of an exception is a plug-in's code. */
+    private void log(Throwable thrown) {
+        long nowMs = clock.monotonicMs();
+        long dueMs = nextLogMs.get();
+        if (nowMs >= dueMs && nextLogMs.compareAndSet(dueMs, nowMs + LOG_INTERVAL_MS)) {
+            LOG.warn("the plug-in {} has thrown; further errors within a minute are only counted", this, thrown);
         }
     }
 
