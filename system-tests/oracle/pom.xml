@@ -360,6 +360,18 @@
                 </configuration>
               </execution>
               <execution>
+                <id>plugin-quotas</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-quotas</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>io.strimzi</groupId><artifactId>kafka-quotas-plugin</artifactId><version>0.4.0</version></artifactItem>
+                    <artifactItem><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+              <execution>
                 <id>plugin-opa</id>
                 <phase>generate-sources</phase>
                 <goals><goal>copy</goal></goals>

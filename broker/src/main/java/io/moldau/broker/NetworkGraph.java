@@ -11,6 +11,9 @@ import io.moldau.broker.network.HostLimits;
 import io.moldau.broker.network.RequestHandler;
 import io.moldau.broker.network.SocketServer;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.plugin.Plugin;
+import io.moldau.broker.quota.CallbackUpdates;
+import io.moldau.broker.quota.QuotaCallbackPort;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,6 +38,13 @@ record NetworkGraph(SocketServer server, TrafficRelations traffic) implements Pa
                 quorum.map(graph -> graph.guard(dispatcher)).orElse(dispatcher),
                 ports.heapBytes());
         quorum.ifPresent(graph -> graph.disconnectWhenCutOff(server));
+        Plugin<QuotaCallbackPort> callback = ports.plugins().find(QuotaCallbackPort.class);
+        if (callback != null) {
+            CallbackUpdates updates = new CallbackUpdates(callback, broker.loop());
+            broker.configs().stored().listen(updates);
+            broker.metadata().listenToUpdates((request, image) -> updates.onMetadata(image));
+            server.quotas().decideBy(callback);
+        }
         HostLimits hosts =
                 new HostLimits(ports.security()::addressesOf, ports.background(), broker.loop(), server::limitHosts);
         hosts.configure(broker.configs().broker().get().network());

@@ -4,6 +4,8 @@ import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.fetch.FetchHandler;
 import io.moldau.broker.api.fetch.FetchMetric;
 import io.moldau.broker.api.fetch.FetchSessionCache;
+import io.moldau.broker.api.fetch.ReplicaSelections;
+import io.moldau.broker.api.fetch.ReplicaSelectorPort;
 import io.moldau.broker.api.produce.ProduceHandler;
 import io.moldau.broker.api.records.DeleteRecordsHandler;
 import io.moldau.broker.api.records.DescribeProducersHandler;
@@ -14,6 +16,7 @@ import io.moldau.broker.api.records.WriteTxnMarkersHandler;
 import io.moldau.broker.metrics.MetricGroup;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.BrokerConfig;
 import io.moldau.protocol.metrics.Counters;
 import java.util.List;
@@ -34,6 +37,7 @@ final class RecordGraph implements Part {
                 ports.heapBytes(),
                 ports.clock(),
                 ports.random());
+        Plugin<ReplicaSelectorPort> selector = ports.plugins().find(ReplicaSelectorPort.class);
         this.handlers = List.of(
                 new ProduceHandler(partitions, broker::image, transactions.verifier()),
                 new FetchHandler(
@@ -43,7 +47,10 @@ final class RecordGraph implements Part {
                         replication.quotas().leaders(),
                         config.network(),
                         ports.conversionThreads(),
-                        ports.readThreads()),
+                        ports.readThreads(),
+                        selector == null
+                                ? null
+                                : new ReplicaSelections(selector, broker::image, ports.partitionLoops())),
                 new ListOffsetsHandler(partitions, ports.readThreads()),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions),

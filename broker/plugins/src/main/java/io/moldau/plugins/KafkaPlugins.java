@@ -23,8 +23,14 @@ public final class KafkaPlugins implements Plugins {
     private final TlsAdapter tls = new TlsAdapter();
 
     /** The security providers come first: the others may load a key store or a mechanism. */
-    private final List<Adapter> adapters =
-            List.of(tls, authentication, new PolicyAdapter(), new AuthorizerAdapter(), new ReporterAdapter());
+    private final List<Adapter> adapters = List.of(
+            tls,
+            authentication,
+            new PolicyAdapter(),
+            new SelectorAdapter(),
+            new QuotaAdapter(),
+            new AuthorizerAdapter(),
+            new ReporterAdapter());
 
     /** Loads no plug-in yet. */
     public KafkaPlugins() {}

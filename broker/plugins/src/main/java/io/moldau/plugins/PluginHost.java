@@ -23,7 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,6 +132,13 @@ final class PluginHost {
         } catch (NoSuchMethodException e) {
             return null;
         }
+    }
+
+    /** As {@link #create}, configured with the {@link #originals}. */
+    <T extends Configurable> T configured(PluginConfig.Named named, Class<T> type, BrokerConfig config) {
+        T instance = create(named.key(), named.className(), type);
+        run(named.key(), named.className(), "configure", () -> instance.configure(originals(config)));
+        return instance;
     }
 
     /**
@@ -271,7 +280,10 @@ final class PluginHost {
 
     private void close(Instance instance, long timeoutMs) {
         reconfigurables.remove(instance.object);
-        if (instance.object instanceof AutoCloseable closeable) {
+        // This interface has a close of its own.
+        Object closing =
+                instance.object instanceof ClientQuotaCallback quotas ? (AutoCloseable) quotas::close : instance.object;
+        if (closing instanceof AutoCloseable closeable) {
             try {
                 call(instance.name + ": close", instance.name.className(), timeoutMs, () -> {
                     closeable.close();

@@ -4,14 +4,12 @@ import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
 import io.moldau.broker.api.cluster.CreateTopicPolicyPort;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.PluginConfig;
-import io.moldau.config.PluginConfig.Named;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import java.util.HashMap;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,17 +31,10 @@ final class PolicyAdapter implements Adapter {
         PluginConfig plugins = PluginConfig.of(config.settings());
         plugins.single(CREATE)
                 .ifPresent(named -> host.offer(
-                        CREATE, named.className(), portOf(configured(host, named, CreateTopicPolicy.class, config))));
+                        CREATE, named.className(), portOf(host.configured(named, CreateTopicPolicy.class, config))));
         plugins.single(ALTER)
                 .ifPresent(named -> host.offer(
-                        ALTER, named.className(), portOf(configured(host, named, AlterConfigPolicy.class, config))));
-    }
-
-    private static <T extends Configurable> T configured(
-            PluginHost host, Named named, Class<T> type, BrokerConfig config) {
-        T policy = host.create(named.key(), named.className(), type);
-        host.run(named.key(), named.className(), "configure", () -> policy.configure(host.originals(config)));
-        return policy;
+                        ALTER, named.className(), portOf(host.configured(named, AlterConfigPolicy.class, config))));
     }
 
     static CreateTopicPolicyPort portOf(CreateTopicPolicy policy) {

@@ -18,7 +18,8 @@ final class RequestContexts {
 
     /** @param local the address of the caller's listener, with its port */
     static RequestContext of(Caller caller, String local) {
-        String peer = caller.peer().getAddress().getHostAddress() + ":" + caller.peer().getPort();
+        String peer = caller.peer().getAddress().getHostAddress() + ":"
+                + caller.peer().getPort();
         return new RequestContext(
                 header(caller.header()),
                 local + "-" + peer + "-0",
@@ -40,7 +41,7 @@ final class RequestContexts {
                 : new RequestHeader(ApiKeys.ENVELOPE, (short) 0, clientId, header.correlationId());
     }
 
-    private static KafkaPrincipal principal(Identity identity) {
+    static KafkaPrincipal principal(Identity identity) {
         return identity.original() != null
                 ? (KafkaPrincipal) identity.original().value()
                 : new KafkaPrincipal(

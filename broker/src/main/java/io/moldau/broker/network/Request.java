@@ -258,6 +258,13 @@ public final class Request {
         }
     }
 
+    /** Whether the request has to wait until the quotas of its client are known. */
+    boolean awaitsQuotas(ConnectionThrottle throttle) {
+        return throttle.hasCallback()
+                && connection.authenticator().isAuthenticated()
+                && !throttle.isReady(identity(), header);
+    }
+
     /** The handler receives the request. A client must authenticate before it can use up the quota of a client id. */
     void begin(ConnectionThrottle throttle) {
         begunNs = connection.nowNs();

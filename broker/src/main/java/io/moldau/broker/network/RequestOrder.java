@@ -95,6 +95,9 @@ final class RequestOrder {
                     && !(pipelined && pipelining && !begun.getLast().isUndecided())) {
                 break;
             }
+            if (next.awaitsQuotas(throttle)) {
+                break;
+            }
             pipelining = pipelined;
             begun.add(queued.remove());
             next.begin(throttle);

@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.ReadResult.Throttle;
 import io.moldau.broker.partition.Reader.Replica;
+import io.moldau.broker.partition.ReplicaChoice.Candidate;
 import io.moldau.broker.partition.Role.Leader;
 import io.moldau.controller.cluster.StateChanges;
 import io.moldau.protocol.api.ApiException;
@@ -327,11 +328,41 @@ final class LeaderState {
                         log.endOffset(), nowMs, ports.replication().maxLagMs());
     }
 
+    /** The follower that a consumer is to read; else −1, or {@link ReplicaChoice#UNDECIDED}. */
+    int replicaFor(Reader.Consumer consumer, long offset) {
+        ReplicaChoice choice = consumer.choice();
+        if (choice == null) {
+            return closerReplica(consumer.rack(), offset);
+        }
+        int chosen = choice.choose(log.partition(), ports.loop(), () -> candidates(offset));
+        return chosen == ReplicaChoice.UNDECIDED || canServe(chosen, offset) ? chosen : NO_BROKER;
+    }
+
+    private List<Candidate> candidates(long offset) {
+        List<Candidate> candidates = new ArrayList<>(List.of(new Candidate(ports.brokerId(), log.endOffset(), 0)));
+        followers.forEach((replica, progress) -> {
+            if (canServe(replica, offset)) {
+                candidates.add(new Candidate(
+                        replica, progress.endOffset(), progress.behindMs(log.endOffset(), ports.nowMs())));
+            }
+        });
+        return candidates;
+    }
+
+    /** Whether a broker is an in-sync follower that has an offset. */
+    private boolean canServe(int replica, long offset) {
+        FollowerProgress progress = followers.get(replica);
+        return progress != null
+                && progress.endOffset() >= offset
+                && progress.logStartOffset() <= offset
+                && role().isr().contains(replica);
+    }
+
     /**
      * The in-sync follower in the consumer's rack that has the offset and the most records (KIP-392); −1 if there is
      * none, or if the leader is in that rack as well.
      */
-    int closerReplica(String rack, long offset) {
+    private int closerReplica(String rack, long offset) {
         if (rack.isEmpty() || rack.equals(rackOf(ports.brokerId()))) {
             return NO_BROKER;
         }
@@ -341,8 +372,7 @@ final class LeaderState {
             FollowerProgress progress = followers.get(replica);
             if (progress != null
                     && progress.endOffset() > furthest
-                    && progress.endOffset() >= offset
-                    && progress.logStartOffset() <= offset
+                    && canServe(replica, offset)
                     && rack.equals(rackOf(replica))) {
                 closest = replica;
                 furthest = progress.endOffset();

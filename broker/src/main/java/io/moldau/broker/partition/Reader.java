@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.protocol.record.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /** The kind of client that reads a partition. */
 public sealed interface Reader {
@@ -19,9 +20,21 @@ public sealed interface Reader {
      * @param readCommitted whether it sees only records below the last stable offset (KIP-98)
      * @param format the newest record format that it knows
      * @param knowsZstd whether it may read a topic whose {@code compression.type} is zstd (KIP-110)
+     * @param choice of the replica that it reads, or null to choose by its rack
      */
-    record Consumer(String rack, boolean mayReadFollowers, boolean readCommitted, byte format, boolean knowsZstd)
+    record Consumer(
+            String rack,
+            boolean mayReadFollowers,
+            boolean readCommitted,
+            byte format,
+            boolean knowsZstd,
+            @Nullable ReplicaChoice choice)
             implements Reader {
+        /** A consumer whose replica is chosen by its rack. */
+        public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted, byte format, boolean knowsZstd) {
+            this(rack, mayReadFollowers, readCommitted, format, knowsZstd, null);
+        }
+
         /** A consumer that knows every format and codec. */
         public Consumer(String rack, boolean mayReadFollowers, boolean readCommitted) {
             this(rack, mayReadFollowers, readCommitted, RecordBatch.MAGIC_V2, true);

@@ -66,11 +66,11 @@ public final class Reads {
 
     private ReadResult readFor(Reader.Consumer consumer, ReadRequest request) {
         role.get().requireEpoch(request.currentLeaderEpoch());
-        if (!isReadableFollowerFor(consumer)) {
-            int closer = leadership.in(UNKNOWN_EPOCH).closerReplica(consumer.rack(), request.offset());
-            if (closer != NO_BROKER) {
-                return ReadResult.redirect(log.highWatermark(), log.logStartOffset(), closer);
-            }
+        int closer = isReadableFollowerFor(consumer)
+                ? NO_BROKER
+                : leadership.in(UNKNOWN_EPOCH).replicaFor(consumer, request.offset());
+        if (closer >= 0) {
+            return ReadResult.redirect(log.highWatermark(), log.logStartOffset(), closer);
         }
         if (!consumer.knowsZstd() && log.config().compressionType().equals("zstd")) {
             return ReadResult.failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
@@ -81,9 +81,11 @@ public final class Reads {
         if (mismatch != null) {
             return mismatch;
         }
-        return consumer.readCommitted()
+        ReadResult result = consumer.readCommitted()
                 ? committedRecords(log, request)
                 : records(log, request, log.highWatermark(), true);
+        // A final result would hold until the next append, by when the choice may be forgotten again.
+        return closer == ReplicaChoice.UNDECIDED && result.isFinal() ? result.withoutRecords() : result;
     }
 
     /**

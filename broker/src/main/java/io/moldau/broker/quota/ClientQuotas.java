@@ -1,5 +1,6 @@
 package io.moldau.broker.quota;
 
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.NetworkConfig;
 import io.moldau.config.QuotaConfig;
 import io.moldau.config.QuotaEntity;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -30,6 +32,9 @@ public final class ClientQuotas implements ConfigFeed.Listener {
     /** Far above any real use. Clients set the largest double to lift a default, and its multiples are infinite. */
     private static final double MAX_LIMIT = 1e18;
 
+    /** For a callback's limits: with 0, a debt would never be paid. */
+    private static final double MIN_LIMIT = 0.01;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientQuotas.class);
 
     private final Clock clock;
@@ -40,6 +45,8 @@ public final class ClientQuotas implements ConfigFeed.Listener {
 
     /** Replaced with each change; has only the types of which a quota is set. */
     private volatile HashPMap<QuotaType, HashPMap<QuotaEntity, Double>> limits = HashTreePMap.empty();
+
+    private volatile @Nullable Plugin<QuotaCallbackPort> callback;
 
     /** The quotas of one client, each null if none applies. Valid as long as {@code source} is the current one. */
     record Applied(
@@ -61,6 +68,16 @@ public final class ClientQuotas implements ConfigFeed.Listener {
         }
     }
 
+    /** Lets a plug-in decide on the quotas of the connections that open from now on. */
+    public void decideBy(Plugin<QuotaCallbackPort> plugin) {
+        callback = plugin;
+    }
+
+    @Nullable
+    Plugin<QuotaCallbackPort> callback() {
+        return callback;
+    }
+
     @Override
     public void onConfig(ConfigEntity stored, Optional<Map<String, String>> settings) {
         StoredQuotas.quotaEntity(stored)
@@ -77,7 +94,7 @@ public final class ClientQuotas implements ConfigFeed.Listener {
                                         stored.path())));
     }
 
-    private static @Nullable Double limitIn(Map<String, String> settings, ConfigEntity stored, QuotaType type) {
+    static @Nullable Double limitIn(Map<String, String> settings, ConfigEntity stored, QuotaType type) {
         String text = settings.get(type.key());
         try {
             return text == null ? null : type.parse(text);
@@ -101,9 +118,9 @@ public final class ClientQuotas implements ConfigFeed.Listener {
         return limits.isEmpty();
     }
 
-    /** Whether any entity has a quota of this type. */
+    /** Whether any entity has a quota of this type, or a callback may give it one. */
     boolean has(QuotaType type) {
-        return limits.containsKey(type);
+        return limits.containsKey(type) || (callback != null && type != QuotaType.CONNECTION);
     }
 
     /** The quotas of a client; {@code last} itself if it belongs to that client and no quota has changed since. */
@@ -125,6 +142,29 @@ public final class ClientQuotas implements ConfigFeed.Listener {
                 find(QuotaType.FETCH, client),
                 find(QuotaType.REQUEST, client),
                 find(QuotaType.CONTROLLER_MUTATION, client));
+    }
+
+    /** The quotas in a callback's answer. */
+    Applied appliedBy(Map<QuotaType, QuotaCallbackPort.Tagged> answer) {
+        Function<QuotaType, @Nullable Quota> quota = type -> {
+            QuotaCallbackPort.Tagged tagged = answer.get(type);
+            if (tagged == null || Double.isNaN(tagged.limit())) {
+                return null;
+            }
+            QuotaEntity sharing = QuotaTags.entityOf(tagged.tags());
+            QuotaEntity owner =
+                    QuotaEntity.client(QuotaEntity.DEFAULT, QuotaEntity.DEFAULT).sharing(sharing);
+            double limit = Math.max(MIN_LIMIT, Math.min(tagged.limit(), MAX_LIMIT));
+            return new Quota(inTokens(type, limit), owner, sharing, buckets(type));
+        };
+        return new Applied(
+                this,
+                "",
+                "",
+                quota.apply(QuotaType.PRODUCE),
+                quota.apply(QuotaType.FETCH),
+                quota.apply(QuotaType.REQUEST),
+                quota.apply(QuotaType.CONTROLLER_MUTATION));
     }
 
     /** The quota of one type that applies to a client or an address, or null. */

@@ -1,9 +1,11 @@
 package io.moldau.broker.quota;
 
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.QuotaEntity;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.RequestHeader;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.Principal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ public final class ConnectionThrottle {
     private final Loop loop;
     private final boolean betweenBrokers;
     private final Runnable onUnmuted;
+    private final @Nullable CallbackAnswer answer;
 
     private ClientQuotas.@Nullable Applied applied;
     private @Nullable Mute mute;
@@ -39,14 +42,29 @@ public final class ConnectionThrottle {
         this.loop = loop;
         this.betweenBrokers = quotas.network().isBetweenBrokers(listener);
         this.onUnmuted = onUnmuted;
+        Plugin<QuotaCallbackPort> callback = quotas.callback();
+        this.answer = callback == null ? null : new CallbackAnswer(callback, quotas, loop, onUnmuted);
+    }
+
+    /** Whether a plug-in decides on the quotas, so that {@link #isReady} has to precede {@link #begin}. */
+    public boolean hasCallback() {
+        return answer != null;
+    }
+
+    /** Whether a request of an authenticated client may begin; if not, it waits for a quota callback as if muted. */
+    public boolean isReady(Identity client, RequestHeader header) {
+        return answer == null || answer.isReady(client, header);
     }
 
     /** Begins a request of an authenticated client, which may mute the connection at once. */
     public RequestQuotas begin(Principal principal, RequestHeader header, int frameBytes) {
-        if (quotas.isEmpty()) {
+        ClientQuotas.Applied answered = answer == null ? null : answer.last();
+        if (answer == null && quotas.isEmpty()) {
             return RequestQuotas.NONE;
         }
-        applied = quotas.appliedTo(principal.name(), Objects.requireNonNullElse(header.clientId(), ""), applied);
+        applied = answered != null
+                ? answered
+                : quotas.appliedTo(principal.name(), Objects.requireNonNullElse(header.clientId(), ""), applied);
         LimitedRequest request = new LimitedRequest(quotas, applied, this, header);
         if (header.apiKey() == ApiKey.PRODUCE) {
             request.countProduce(frameBytes);

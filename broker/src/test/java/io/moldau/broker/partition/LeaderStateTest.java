@@ -468,6 +468,43 @@ class LeaderStateTest {
         assertThat(preferred("b", 0)).as("not in sync").isEqualTo(-1);
     }
 
+    @Test
+    void aChoiceCountsOnlyWhileItIsAnInSyncReplicaWithTheOffset() {
+        lead(0, BROKER, TWO);
+        append(1);
+        fetch(TWO, 1);
+        fetch(THREE, 0);
+        List<ReplicaChoice.Candidate> offered = new ArrayList<>();
+        ReplicaChoice two = (partition, loop, candidates) -> {
+            offered.addAll(candidates.get());
+            return TWO;
+        };
+        assertThat(readWith(two, 0).preferredReplica()).isEqualTo(TWO);
+        assertThat(offered).extracting(ReplicaChoice.Candidate::brokerId).containsExactly(BROKER, TWO);
+        assertThat(readWith(two, 2).preferredReplica()).isEqualTo(-1);
+        for (int other : List.of(THREE, BROKER, 99, ReplicaChoice.LEADER, ReplicaChoice.UNDECIDED)) {
+            ReadResult result = readWith((partition, loop, candidates) -> other, 0);
+            assertThat(result.preferredReplica()).isEqualTo(-1);
+            assertThat(result.hasRecords()).isTrue();
+        }
+        assertThat(readWith((partition, loop, candidates) -> ReplicaChoice.LEADER, 1)
+                        .isFinal())
+                .isTrue();
+        assertThat(readWith((partition, loop, candidates) -> ReplicaChoice.UNDECIDED, 1)
+                        .isFinal())
+                .isFalse();
+    }
+
+    private ReadResult readWith(ReplicaChoice choice, long offset) {
+        Reader consumer = new Reader.Consumer("", true, false, (byte) 2, true, choice);
+        ReadResult result = fixture.on(
+                ZERO,
+                shard ->
+                        shard.require(ZERO).reads().read(new ReadRequest(consumer, offset, -1, -1, -1, 1 << 20, true)));
+        result.slice().close();
+        return result;
+    }
+
     private int preferred(String rack, long offset) {
         ReadRequest request =
                 new ReadRequest(new Reader.Consumer(rack, true, false), offset, -1, -1, -1, 1 << 20, true);

@@ -33,6 +33,8 @@ public record PluginConfig(List<Named> classes, int timeoutMs, int threads, int 
             new Kind(ReporterConfig.KEY, ReporterConfig.BUILT_IN),
             new Kind(SslConfig.PROVIDERS, List.of()),
             new Kind(SslConfig.ENGINE_FACTORY, List.of(SslConfig.DEFAULT_ENGINE_FACTORY)),
+            new Kind("replica.selector.class", ReplicationConfig.SELECTORS),
+            new Kind("client.quota.callback.class", List.of()),
             new Kind("create.topic.policy.class.name", List.of()),
             new Kind("alter.config.policy.class.name", List.of()),
             new Kind("authorizer.class.name", AuthorizerConfig.CLASSES));

@@ -1,6 +1,6 @@
 package io.moldau.config;
 
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * The settings of a broker's replica fetchers, and of its leaders' ISRs.
@@ -27,7 +27,9 @@ public record ReplicationConfig(
         boolean sendsConsumersToRacks) {
 
     private static final String RACK_AWARE = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
-    private static final String LEADER_ONLY = "org.apache.kafka.common.replica.LeaderSelector";
+
+    /** The replica selectors that are built in. */
+    static final List<String> SELECTORS = List.of(RACK_AWARE, "org.apache.kafka.common.replica.LeaderSelector");
 
     static ReplicationConfig of(Settings settings, ConfigValidation validation) {
         long maxLagMs = settings.getLong("replica.lag.time.max.ms");
@@ -45,13 +47,6 @@ public record ReplicationConfig(
                 settings.getInt("replica.fetch.backoff.ms"),
                 settings.getInt("replica.socket.timeout.ms"),
                 settings.getInt("replica.socket.receive.buffer.bytes"),
-                sendsToRacks(settings.findString("replica.selector.class"), validation));
-    }
-
-    private static boolean sendsToRacks(@Nullable String selector, ConfigValidation validation) {
-        if (selector != null && !selector.equals(RACK_AWARE) && !selector.equals(LEADER_ONLY)) {
-            validation.problem("replica.selector.class=" + selector + ": must be " + RACK_AWARE + " or " + LEADER_ONLY);
-        }
-        return RACK_AWARE.equals(selector);
+                RACK_AWARE.equals(settings.findString("replica.selector.class")));
     }
 }

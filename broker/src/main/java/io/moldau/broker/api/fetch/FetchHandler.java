@@ -33,6 +33,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private final NetworkConfig network;
     private final Background conversions;
     private final Background readThreads;
+    private final @Nullable ReplicaSelections selections;
 
     /**
      * @param cluster the cluster's metadata, with the topics' ids and the leaders of partitions that other brokers
@@ -79,6 +81,20 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             NetworkConfig network,
             Background conversions,
             Background readThreads) {
+        this(partitions, sessions, cluster, leaderQuota, network, conversions, readThreads, null);
+    }
+
+    /** Lets {@code selections}, unless null, choose the replicas that consumers read. */
+    public FetchHandler(
+            Partitions partitions,
+            FetchSessionCache sessions,
+            Supplier<MetadataImage> cluster,
+            ReplicationQuota leaderQuota,
+            NetworkConfig network,
+            Background conversions,
+            Background readThreads,
+            @Nullable ReplicaSelections selections) {
+        this.selections = selections;
         this.readThreads = readThreads;
         this.conversions = conversions;
         this.partitions = partitions;
@@ -161,7 +177,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         return consumer && isolation ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST;
     }
 
-    private static Reader reader(FetchRequest body, int version) {
+    private Reader reader(Request request, FetchRequest body, int version) {
         int replica = BrokerRequests.replicaId(body);
         if (replica > CONSUMER) {
             return new Reader.Replica(replica, body.replicaState().replicaEpoch());
@@ -171,7 +187,15 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 replica == ANY_REPLICA || version >= FetchRequest.RACK_ID_SINCE,
                 body.isolationLevel() == READ_COMMITTED,
                 formatOf(version),
-                version >= ZSTD_SINCE);
+                version >= ZSTD_SINCE,
+                selections == null || version < FetchRequest.RACK_ID_SINCE
+                        ? null
+                        : selections.of(new ReplicaSelectorPort.Client(
+                                request.identity(),
+                                Objects.requireNonNullElse(request.header().clientId(), ""),
+                                body.rackId(),
+                                request.peer().getAddress(),
+                                request.listener())));
     }
 
     /** The newest record format that a client knows. */
@@ -233,7 +257,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             int quotaBytes,
             Map<Uuid, String> topicNames) {
         int version = request.header().apiVersion();
-        Reader reader = reader(body, version);
+        Reader reader = reader(request, body, version);
         boolean ofReplica = reader instanceof Reader.Replica;
         FetchPlan plan =
                 FetchPlan.of(owner.sessions(), version, request.identity().principal(), ofReplica, body);
