@@ -278,8 +278,9 @@ final class LocalBroker implements RunningBroker {
     private static boolean encryptsInJava(BrokerConfig config) {
         return config.network().listeners().stream()
                 .filter(listener -> listener.security().hasTls())
-                .anyMatch(listener -> !TlsContext.Engine.of(config.settings(), listener)
-                        .allowsNative(SslConfig.ofListener(config.settings(), listener)));
+                .anyMatch(listener -> SslConfig.hasPlugIns(config.settings().ofListener(listener.listener()))
+                        || !TlsContext.Engine.of(config.settings(), listener)
+                                .allowsNative(SslConfig.ofListener(config.settings(), listener)));
     }
 
     private static boolean hasTls(BrokerConfig config) {

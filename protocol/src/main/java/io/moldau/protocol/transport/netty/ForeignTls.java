@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of Netty's handler for an engine of someone else's, so that the loop never touches it during its
@@ -98,7 +100,8 @@ final class ForeignTls extends ByteToMessageDecoder {
     private void shakeHands(ChannelHandlerContext context, ByteBuf records) {
         isComputing = true;
         owner.onComputing(true);
-        threads.run(() -> context.channel().isActive() ? engine.shakeHands(records) : null, loop, (step, thrown) -> {
+        Callable<@Nullable Progress> work = () -> context.channel().isActive() ? engine.shakeHands(records) : null;
+        threads.run(work, loop, (step, thrown) -> {
             if (thrown != null) {
                 // After a timeout the step may still run, so the engine stays with it.
                 context.fireExceptionCaught(

@@ -434,7 +434,10 @@ class TlsConnectionTest {
         assumeTrue(isForeign);
         CompletableFuture<Boolean> asked = new CompletableFuture<>();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        InvocationHandler hanging = (proxy, method, arguments) -> asked.complete(true) && released.join() ? null : "";
+        InvocationHandler hanging = (proxy, method, arguments) -> {
+            asked.complete(true);
+            return released.join();
+        };
         SSLContext context = SSLContext.getInstance("TLS");
         Object trust =
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {X509TrustManager.class}, hanging);
