@@ -4,42 +4,43 @@ import static io.moldau.process.AccessRules.allow;
 import static io.moldau.process.SecuredListeners.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.SimpleRecord;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.TopicPartition;
-import io.moldau.process.Limits;
-import io.moldau.process.DirectConnection;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import com.example.plugins.RecordingAuthorizer;
 import io.moldau.plugin.OwnPlugins;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.BrokerProcess;
+import io.moldau.process.DirectConnection;
+import io.moldau.process.Limits;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,7 +143,9 @@ class AuthorizerPluginDifferentialIT {
         List<TopicPartition> partitions = List.of(new TopicPartition("wide", 0), new TopicPartition("wide", 1));
         try (Admin admin = Admin.create(settings(broker, "all"));
                 DirectConnection client = new DirectConnection(settings(broker, "all"))) {
-            admin.createTopics(List.of(new NewTopic("wide", 2, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic("wide", 2, (short) 1)))
+                    .all()
+                    .get();
             admin.listOffsets(each(partitions, OffsetSpec.latest())).all().get();
             admin.deleteRecords(each(partitions, RecordsToDelete.beforeOffset(0)))
                     .all()
@@ -155,7 +158,8 @@ class AuthorizerPluginDifferentialIT {
                 topic.partitionData()
                         .add(new ProduceRequestData.PartitionProduceData()
                                 .setIndex(partition.partition())
-                                .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]))));
+                                .setRecords(
+                                        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]))));
             }
             var produce = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(Limits.HANG_MS);
             produce.topicData().add(topic);
@@ -180,7 +184,7 @@ class AuthorizerPluginDifferentialIT {
         try (Admin admin = Admin.create(settings(broker, "all"))) {
             var created = admin.createAcls(acls).values();
             for (AclBinding acl : acls) {
-                answers.add(outcome(created.get(acl)));
+                answers.add(outcome(Objects.requireNonNull(created.get(acl))));
             }
             for (AclBindingFilter filter : List.of(unsupported, AclBindingFilter.ANY, AclBindingFilter.ANY)) {
                 answers.add(outcome(admin.describeAcls(filter).values()));
@@ -194,7 +198,7 @@ class AuthorizerPluginDifferentialIT {
         try {
             return String.valueOf(result.get());
         } catch (ExecutionException e) {
-            return AdminRequest.nameOf(e.getCause());
+            return AdminRequest.nameOf(Objects.requireNonNull(e.getCause()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.moldau.plugin;
 
 import static io.moldau.process.AccessRules.eventually;
 import static io.moldau.process.SecuredListeners.login;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.plugins.NameAuthorizer;
@@ -9,9 +10,15 @@ import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.MoldauCommand;
+import io.moldau.process.Ports;
 import io.moldau.process.SecuredListeners;
 import io.moldau.process.SecuredListeners.Listener;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Base64;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,14 +27,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AuthorizerIT {
 
     private static final SecuredListeners LISTENERS = new SecuredListeners("alice", "throwing", "hanging");
+    private static final int HTTP_PORT = Ports.free();
 
     @RegisterExtension
-    static final BrokerFixture BROKER = BrokerFixture.of(BrokerKind.MOLDAU, broker -> LISTENERS
-            .configure(broker)
-            .withPlugins(OwnPlugins.jar())
-            .with("authorizer.class.name", NameAuthorizer.class.getName())
-            .with("num.network.threads", "1")
-            .with("moldau.plugin.timeout.ms", "600000"));
+    static final BrokerFixture BROKER = BrokerFixture.of(
+            BrokerKind.MOLDAU,
+            broker -> LISTENERS
+                    .configure(broker)
+                    .withPlugins(OwnPlugins.jar())
+                    .with("authorizer.class.name", NameAuthorizer.class.getName())
+                    .with("num.network.threads", "1")
+                    .with("moldau.http.port", Integer.toString(HTTP_PORT))
+                    .with("moldau.http.login.enable", "true")
+                    .with("moldau.http.proxy.ends.tls", "true")
+                    .with("moldau.plugin.timeout.ms", "600000"));
 
     @Test
     void allowsAndDenies() throws IOException {
@@ -47,7 +60,8 @@ class AuthorizerIT {
         Thread client = new Thread(hanging);
         client.setDaemon(true);
         client.start();
-        eventually(() -> assertThat(OwnPlugins.calls(BROKER.broker(), "hanging")).isNotEmpty());
+        eventually(
+                () -> assertThat(OwnPlugins.calls(BROKER.broker(), "hanging")).isNotEmpty());
 
         assertThat(mayDescribe("alice", "alice-orders")).isTrue();
         assertThat(hanging).isNotDone();
@@ -71,6 +85,19 @@ class AuthorizerIT {
         assertThat(acl(0, "list")).contains("User:bob").doesNotContain("refused");
         acl(0, "remove --user bob --topic kept --operation read");
         assertThat(acl(0, "list")).doesNotContain("User:bob");
+    }
+
+    @Test
+    void theConsoleAdmitsNobodyUnderItsOwnAddress() throws Exception {
+        String credentials = "alice:" + SecuredListeners.password("alice");
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://localhost:" + HTTP_PORT + "/api/v1/topics"))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)))
+                .build();
+
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .contains("the authorizer is a plug-in");
     }
 
     private static String acl(int status, String arguments) {

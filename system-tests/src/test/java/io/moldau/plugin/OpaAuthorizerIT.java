@@ -81,7 +81,8 @@ class OpaAuthorizerIT {
                     .configure(broker)
                     .withPlugins(
                             ClassPaths.plugin("opa"),
-                            ClassPaths.kafkaJars("(scala-(library|logging)|paranamer|jackson-(core|databind|annotations|module-scala))[-_].*"))
+                            ClassPaths.kafkaJars(
+                                    "(scala-(library|logging)|paranamer|jackson-(core|databind|annotations|module-scala))[-_].*"))
                     .with("authorizer.class.name", "org.openpolicyagent.kafka.OpaAuthorizer")
                     .with("opa.authorizer.url", "http://127.0.0.1:" + port + "/v1/data/kafka/authz/allow")
                     .with("opa.authorizer.cache.maximum.size", "0")
@@ -114,7 +115,7 @@ class OpaAuthorizerIT {
 
     private static NativeProgram startOpa(Path directory, int port) throws IOException {
         assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                         .anyMatch(place -> Files.isExecutable(Path.of(place, "opa"))),
                 "there is no opa on the PATH; conda-forge has one");
         NativeProgram opa = NativeProgram.start(
@@ -126,8 +127,10 @@ class OpaAuthorizerIT {
                         "--server",
                         "--skip-version-check",
                         "--addr=127.0.0.1:" + port,
-                        Files.writeString(directory.resolve("policy.rego"), POLICY).toString(),
-                        Files.writeString(directory.resolve("data.json"), RIGHTS).toString()));
+                        Files.writeString(directory.resolve("policy.rego"), POLICY)
+                                .toString(),
+                        Files.writeString(directory.resolve("data.json"), RIGHTS)
+                                .toString()));
         eventually(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
         return opa;
     }

@@ -415,6 +415,16 @@ class ReconciliationTest {
     }
 
     @Test
+    void aPluginNeedsNoSuperUsersAndMayReadTheStoredAcls() {
+        log(1, "orders", 0, 0, 5);
+        settings.put("authorizer.class.name", "com.example.Authorizer");
+        assertThat(recover().nodes()).doesNotContainKey("/kafka-acl/Topic/*");
+
+        settings.put("allow.everyone.if.no.acl.found", "true");
+        assertThat(recover().nodes()).containsKey("/kafka-acl/Topic/*");
+    }
+
+    @Test
     void anInterruptedRecoveryLeavesNoClusterAndCanBeRepeated() {
         topic(store, "moved", ID, 1, 1, 2);
         put(store, StorePaths.deletion("moved"), StoreOp.NO_DATA);
