@@ -254,7 +254,8 @@ class PreflightIT {
     private JsonNode report(int status, Path file, String... options) throws IOException {
         String[] json =
                 Stream.concat(Stream.of(options), Stream.of("--format", "json")).toArray(String[]::new);
-        return new JsonMapper().readTree(run(status, file, json));
+        // The lines of fileWith set keys a second time, which the command warns of.
+        return new JsonMapper().readTree(run(status, file, json).replaceAll("(?m)^moldau: .* is also set in .*", ""));
     }
 
     private static List<String> checks(JsonNode report) {
