@@ -9,6 +9,7 @@ import io.moldau.broker.plugin.AuthenticationPlugins.Served;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
 import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.system.SystemClock;
@@ -53,6 +54,7 @@ final class SaslPlugins {
     private static final String OAUTH = "OAUTHBEARER";
     private static final String PLAIN = "PLAIN";
     private static final String JAAS = "sasl.jaas.config";
+    private static final String KINIT = "sasl.kerberos.kinit.cmd";
     private static final Logger LOG = LoggerFactory.getLogger(SaslPlugins.class);
 
     private final PluginHost host;
@@ -76,6 +78,10 @@ final class SaslPlugins {
         this.listener = listener;
         this.mechanism = mechanism;
         this.values = host.valuesOf(config, listener);
+        // Kafka's login runs this program, so no client may choose it.
+        Settings file = config.withOverrides(new BrokerOverrides(Map.of(), Map.of()), ignored -> {})
+                .settings();
+        values.put(KINIT, file.ofListener(listener).getString(KINIT));
         for (String key : List.of(SERVER_HANDLER, LOGIN_HANDLER, LOGIN, CLIENT_HANDLER)) {
             String className = classOf(broker, key);
             if (className != null) {

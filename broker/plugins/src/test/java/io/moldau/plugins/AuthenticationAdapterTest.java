@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.plugin.AuthenticationPlugins.Served;
 import io.moldau.broker.plugin.PrincipalPort;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
 import io.moldau.protocol.security.AuthenticationException;
 import io.moldau.protocol.security.Identity;
@@ -39,6 +40,7 @@ public class AuthenticationAdapterTest {
     private static final String HANDLER = "sasl.server.callback.handler.class";
     private static final ScramCredentials NO_USERS = null;
     private static final List<String> CALLS = new CopyOnWriteArrayList<>();
+    private static volatile Object kinit;
 
     private final PluginHost host = new PluginHost();
     private final AuthenticationAdapter adapter = new AuthenticationAdapter(host);
@@ -47,6 +49,7 @@ public class AuthenticationAdapterTest {
         @Override
         public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
             CALLS.add("configure");
+            kinit = configs.get("sasl.kerberos.kinit.cmd");
         }
 
         @Override
@@ -146,6 +149,18 @@ public class AuthenticationAdapterTest {
                 .hasMessageContaining("checks no signature");
         assertThatThrownBy(() -> adapter.validate(host, config("principal.builder.class", Directory.class.getName())))
                 .hasMessageContaining("does not implement");
+    }
+
+    @Test
+    void onlyTheFileChoosesTheProgramThatALoginRuns() {
+        var stored = new BrokerOverrides(Map.of("sasl.kerberos.kinit.cmd", "/bin/false"), Map.of());
+
+        adapter.serverMechanisms(
+                config(PREFIX + HANDLER, Directory.class.getName()).withOverrides(stored, ignored -> {}),
+                LISTENER,
+                NO_USERS);
+
+        assertThat(kinit).isEqualTo("/usr/bin/kinit");
     }
 
     /** CVE-2023-25194, CVE-2025-27818. */
