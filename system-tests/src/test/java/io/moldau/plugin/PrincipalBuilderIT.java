@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedByAuthenticationException;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +48,39 @@ class PrincipalBuilderIT {
                     .anyMatch(call -> call.contains("Kafka's OAUTHBEARER admin [read write]"))
                     .anyMatch(call -> call.contains("my-admin SCRAM-SHA-256 true"));
         }
+    }
+
+    @Test
+    void aRunningBrokerTakesOneForAListenerThatBrokersDoNotUse() throws Exception {
+        try (BrokerProcess broker = listeners
+                        .configure(new BrokerProcess(
+                                BrokerKind.MOLDAU, BrokerFixture.freshDirectory("PrincipalBuilderIT")))
+                        .withPlugins(OwnPlugins.jar())
+                        .with("broker.id", "1")
+                        .with("principals.prefix", "my-")
+                        .with("super.users", "User:admin;User:broker;User:my-ANONYMOUS")
+                        .start();
+                Admin admin = listeners.admin(broker)) {
+            Map<String, Object> client = listeners.client(broker, Listener.PLAINTEXT, Map.of());
+            String builder = RecordingPrincipals.class.getName();
+            assertThat(attempt(client)).isEqualTo("without rights");
+            assertThatThrownBy(() -> set(admin, Listener.PLAINTEXT, "x.Missing"))
+                    .hasMessageContaining("x.Missing");
+            assertThatThrownBy(() -> set(admin, Listener.SASL_SSL, builder))
+                    .hasMessageContaining("brokers use listener");
+
+            set(admin, Listener.PLAINTEXT, builder);
+
+            eventually(() -> assertThat(attempt(client)).isEqualTo(ADMITTED));
+        }
+    }
+
+    private static void set(Admin admin, Listener listener, String builder) throws Exception {
+        var change = new AlterConfigOp(
+                new ConfigEntry(listener.key("principal.builder.class"), builder), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, "1"), List.of(change)))
+                .all()
+                .get();
     }
 
     private Set<String> calls(BrokerKind kind, Issuer issuer) throws Exception {

@@ -151,8 +151,9 @@ class SaslHandlersIT {
             eventually(() -> assertThat(OwnPlugins.calls(broker, "handler")).contains("handle PLAIN stuck"));
 
             assertThat(attempt(client(broker, admin()))).isEqualTo(ADMITTED);
-            assertThat(status(http, "admin:admin-directory")).isEqualTo(200);
-            assertThat(status(http, "admin:admin-secret")).isEqualTo(401);
+            assertThat(get(http, "topics", "admin:admin-directory").statusCode())
+                    .isEqualTo(200);
+            assertThat(get(http, "topics", "admin:admin-secret").statusCode()).isEqualTo(401);
             assertThat(Collections.frequency(OwnPlugins.calls(broker, "handler"), "handle PLAIN stuck"))
                     .isLessThanOrEqualTo(2);
         } finally {
@@ -160,22 +161,25 @@ class SaslHandlersIT {
         }
     }
 
-    private static int status(int port, String credentials) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/topics"))
+    private static HttpResponse<String> get(int port, String path, String credentials) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + path))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)))
                 .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.discarding())
-                .statusCode();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     @Test
     void brokersRenewTheirTokensAndSessions() throws Exception {
+        int http = Ports.free();
         try (TwoBrokers both = new TwoBrokers(
                 "SaslHandlersIT",
                 listeners,
                 broker -> configure(broker)
                         .with(Listener.SASL_SSL.key("oauthbearer.sasl.jaas.config"), brokerJaas(8_000))
+                        .with(
+                                "moldau.http.port",
+                                Integer.toString(broker.directory().endsWith("broker-1") ? http : Ports.free()))
+                        .with("super.users", "User:admin;User:broker;User:ANONYMOUS")
                         .with("sasl.login.refresh.window.factor", "0.5")
                         .with("sasl.login.refresh.min.period.seconds", "0")
                         .with("sasl.login.refresh.buffer.seconds", "0"))) {
@@ -187,6 +191,9 @@ class SaslHandlersIT {
                     .isGreaterThan(before + 2));
 
             both.replicate("second", admin());
+            // The history of the first broker has asked the second.
+            eventually(() ->
+                    assertThat(get(http, "history?broker=2", "").body()).containsPattern("disk_bytes[^\\]]*[1-9]"));
             assertThat(OwnPlugins.calls(both.first(), "tokens")).containsOnlyOnce("configure OAUTHBEARER");
             assertThat(both.first().output()).doesNotContain("failed authentication", "SASL session has ended");
         }

@@ -29,7 +29,8 @@ public record BrokerOverrides(Map<String, String> own, Map<String, String> defau
     private static final Pattern STORES = Pattern.compile("ssl\\.(keystore\\.|truststore\\.|key\\.password).*");
 
     private static final Pattern SECURITY = Pattern.compile(
-            "(ssl|sasl)\\..*|connections\\.max\\.reauth\\.ms|connection\\.failed\\.authentication\\.delay\\.ms");
+            "(ssl|sasl)\\..*|connections\\.max\\.reauth\\.ms|connection\\.failed\\.authentication\\.delay\\.ms"
+                    + "|principal\\.builder\\.class");
 
     /** One entry of JAAS, for a module that loads no class, reads no file and opens no connection. */
     private static final Pattern HARMLESS_JAAS = Pattern.compile(

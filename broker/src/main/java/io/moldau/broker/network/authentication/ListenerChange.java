@@ -1,5 +1,6 @@
 package io.moldau.broker.network.authentication;
 
+import io.moldau.config.AuthenticationClasses;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
@@ -84,6 +85,7 @@ public record ListenerChange(List<Endpoint> closed, List<Endpoint> opened) {
     private static Map<String, String> securityOf(Endpoint endpoint, Settings broker) {
         Map<String, String> values = new HashMap<>();
         Settings own = broker.ofListener(endpoint.listener());
+        values.put(AuthenticationClasses.BUILDER, own.getString(AuthenticationClasses.BUILDER));
         if (endpoint.security().hasTls()) {
             collect(own, true, "", values);
             values.put(
