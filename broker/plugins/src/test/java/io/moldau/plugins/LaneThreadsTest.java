@@ -94,7 +94,7 @@ class LaneThreadsTest {
                 .parallel()
                 .mapToObj(i -> call("lane" + i % 40, () -> {
                     most.accumulateAndGet(running.incrementAndGet(), Math::max);
-                    Thread.yield();
+                    Thread.onSpinWait();
                     running.decrementAndGet();
                     return i;
                 }))
