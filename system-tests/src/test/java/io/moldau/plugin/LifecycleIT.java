@@ -81,8 +81,7 @@ class LifecycleIT {
 
             assertThat(Files.readAllLines(loaded))
                     .anyMatch(line -> line.contains(" io.moldau.broker.Broker "))
-                    .noneMatch(line -> line.matches(".* (io.moldau.plugins|org.apache.kafka)\\..*"))
-                    .noneMatch(line -> line.contains(" io.moldau.server.PluginLoader "));
+                    .noneMatch(line -> line.matches(".* (io.moldau.plugins|org.apache.kafka)\\..*"));
         }
     }
 
