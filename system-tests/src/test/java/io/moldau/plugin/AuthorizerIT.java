@@ -79,6 +79,12 @@ class AuthorizerIT {
     }
 
     @Test
+    void aQueryShowsItsCounts() {
+        assertThat(MoldauCommand.run(BROKER.bootstrap(), 0, "query", "select * from plugins"))
+                .contains(NameAuthorizer.class.getName());
+    }
+
+    @Test
     void keepsTheAcls() {
         acl(0, "add --user bob --topic kept --operation read");
         assertThat(acl(1, "add --user refused --topic kept --operation read")).contains("not for this user");

@@ -178,6 +178,7 @@ public final class ApiPermissions {
                 requires(DESCRIBE_CLUSTER)
                         .and(inHandler(
                                 ALTER_CLUSTER,
+                                DESCRIBE_CLUSTER_CONFIGS,
                                 DESCRIBE_TOPIC,
                                 DESCRIBE_TOPIC_CONFIGS,
                                 READ_TOPIC,
