@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,12 @@ public final class PluginLoader extends URLClassLoader {
         registerAsParallelCapable();
     }
 
+    private final List<Path> entries;
     private final String places;
 
-    private PluginLoader(List<URL> urls, String places) {
-        super("plugins", urls.toArray(URL[]::new), getPlatformClassLoader());
+    private PluginLoader(List<Path> entries, String places) {
+        super("plugins", entries.stream().map(PluginLoader::url).toArray(URL[]::new), getPlatformClassLoader());
+        this.entries = entries;
         this.places = places;
     }
 
@@ -87,7 +90,7 @@ public final class PluginLoader extends URLClassLoader {
         Path libs = (home.endsWith("bin/target") ? home.resolve("../..").normalize() : home).resolve("libs");
         entries.addAll(jarsIn(libs));
         return new PluginLoader(
-                entries.stream().map(PluginLoader::url).toList(),
+                List.copyOf(entries),
                 (usersClassPath.isEmpty() ? "CLASSPATH, which is not set," : "CLASSPATH=" + usersClassPath) + " and "
                         + libs.resolve("*"));
     }
@@ -150,9 +153,24 @@ public final class PluginLoader extends URLClassLoader {
         }
     }
 
-    /** Where the user's classes are looked for. */
+    /** Where the user's classes are looked for, with the entries that Java passes over in silence. Opens the jars. */
     @Override
     public String toString() {
-        return places;
+        List<String> flaws = entries.stream().flatMap(PluginLoader::flaw).toList();
+        return flaws.isEmpty() ? places : places + " (" + String.join("; ", flaws) + ")";
+    }
+
+    private static Stream<String> flaw(Path entry) {
+        if (Files.isDirectory(entry)) {
+            return Stream.of();
+        } else if (Files.notExists(entry)) {
+            return Stream.of(entry + " does not exist");
+        }
+        try {
+            new ZipFile(entry.toFile()).close();
+            return Stream.of();
+        } catch (IOException e) {
+            return Stream.of(entry + " cannot be read as a jar: " + e.getMessage());
+        }
     }
 }

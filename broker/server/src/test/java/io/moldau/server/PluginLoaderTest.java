@@ -35,7 +35,14 @@ class PluginLoaderTest {
 
     @Test
     void looksInTheModuleThenInTheClassPathThenInLibs() throws IOException {
-        jars("lib/plugins/m.jar", "libs/l.jar", "libs/README", "many/b.JAR", "many/a.jar", "one.jar", "classes/X.class");
+        jars(
+                "lib/plugins/m.jar",
+                "libs/l.jar",
+                "libs/README",
+                "many/b.JAR",
+                "many/a.jar",
+                "one.jar",
+                "classes/X.class");
 
         try (PluginLoader loader = loader(home + "/many/*", "", home + "/one.jar", home + "/classes", "/absent/*")) {
             assertThat(Stream.of(loader.getURLs()).map(URL::getPath))
@@ -43,6 +50,18 @@ class PluginLoaderTest {
                     .containsExactly(
                             "lib/plugins/m.jar", "many/a.jar", "many/b.JAR", "one.jar", "classes/", "libs/l.jar");
             assertThat(loader.toString()).contains(home + "/many/*", home + "/libs/*");
+        }
+    }
+
+    @Test
+    void namesTheEntriesThatItCannotRead() throws IOException {
+        jars("lib/plugins/m.jar", "libs/good.jar", "classes/X.class");
+        Files.writeString(home.resolve("libs/cut.jar"), "PK");
+
+        try (PluginLoader loader = loader(home + "/absent.jar", home + "/classes")) {
+            assertThat(loader.toString())
+                    .contains(home + "/absent.jar does not exist", home + "/libs/cut.jar cannot be read as a jar")
+                    .doesNotContain("good.jar", "classes cannot");
         }
     }
 
