@@ -255,8 +255,27 @@ public final class Broker {
                 .thenCompose(free -> StartupSteps.inBackground(ports.background(), ports.controllerLoop(), () -> {
                     List<Endpoint> bound = listeners.open(server);
                     ports.plugins().start(advertised());
+                    advertised().forEach(each -> exitUnlessAuthorizerStarts(each.listener()));
                     return bound;
                 }));
+    }
+
+    /** Otherwise this broker would lead partitions that no client can reach. */
+    private void exitUnlessAuthorizerStarts(String listener) {
+        Plugin<AuthorizerPort> plugin = ports.plugins().find(AuthorizerPort.class);
+        if (plugin == null) {
+            return;
+        }
+        var unused = plugin.port()
+                .ready(listener)
+                .whenCompleteAsync(
+                        (ready, failure) -> {
+                            // An authorizer that is closed may cancel its start.
+                            if (failure != null && !context.stopping().get()) {
+                                ports.exit().accept(plugin + " has failed to start for listener " + listener);
+                            }
+                        },
+                        ports.controllerLoop());
     }
 
     /** @param lostWrites whether the replicas here may lack records that other brokers assume they have */

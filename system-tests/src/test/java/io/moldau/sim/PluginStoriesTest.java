@@ -136,6 +136,31 @@ class PluginStoriesTest {
     }
 
     @Test
+    void aFailureTakesNoTopicsFromTheGroupOfAPattern() {
+        decide((caller, question) -> true);
+        String member =
+                "memberId=m instanceId=null subscribedTopicRegex=t subscribedTopicNames=none topicPartitions=none rebalanceTimeoutMs=9000 serverAssignor=null";
+        assertThat(cluster.errors(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, member)).isEmpty();
+        world.runFor(15_000);
+
+        decide((caller, question) -> {
+            if (question.name().equals("t")) {
+                throw new IllegalStateException("the policy source is down");
+            }
+            return true;
+        });
+        asked.clear();
+        assertThat(cluster.ask(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, member)).contains(cluster.topicId());
+        world.runFor(15_000);
+        assertThat(asked).contains("DESCRIBE t");
+
+        decide((caller, question) -> !question.name().equals("t"));
+        assertThat(cluster.ask(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, member)).contains(cluster.topicId());
+        world.runFor(2_000);
+        assertThat(cluster.ask(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, member)).doesNotContain(cluster.topicId());
+    }
+
+    @Test
     void clientsAreSentAwayUntilThePluginIsReady() {
         plugin.ready = new CompletableFuture<>();
         assertThat(cluster.ask(ApiKey.PRODUCE, 9, "")).isEqualTo("DISCONNECTED");
@@ -143,5 +168,47 @@ class PluginStoriesTest {
         plugin.ready.complete(null);
         world.runFor(2_000);
         assertThat(cluster.ask(ApiKey.PRODUCE, 9, "")).contains("baseOffset=0");
+    }
+
+    @Test
+    void aBrokerEndsIfThePluginFailsToStart() {
+        plugin.ready = new CompletableFuture<>();
+        SimNode node = world.broker(1);
+        node.restart();
+        world.runUntil(() -> node.broker() != null, 60_000, "the broker starts");
+
+        plugin.ready.completeExceptionally(new IllegalStateException("no rules"));
+
+        world.runUntil(() -> !node.isRunning(), 1_000, "the broker ends");
+        assertThat(node.refusals()).singleElement().asString().contains("SimAuthorizer has failed to start");
+    }
+
+    @Test
+    void aCommitFromALostConnectionDoesNotReplaceALaterOne() {
+        String commit = "generationIdOrMemberEpoch=-1 groupInstanceId=null committedOffset=";
+        AtomicInteger calls = new AtomicInteger();
+        plugin.delayMs = () -> calls.incrementAndGet() == 1 ? 5_000 : 0;
+
+        List<String> lost = cluster.send(ApiKey.OFFSET_COMMIT, 8, commit + 1);
+        world.runFor(100);
+        world.network().reset("client", world.broker(1).host());
+        world.runFor(1_000);
+        assertThat(cluster.errors(ApiKey.OFFSET_COMMIT, 8, commit + 2)).isEmpty();
+        world.runFor(6_000);
+
+        assertThat(lost).containsExactly("DISCONNECTED");
+        assertThat(cluster.ask(ApiKey.OFFSET_FETCH, 7, "")).contains("committedOffset=2");
+    }
+
+    @Test
+    void aBatchWithoutAcksOutlivesItsConnection() {
+        plugin.delayMs = () -> 500;
+
+        cluster.send(ApiKey.PRODUCE, 9, "acks=0");
+        world.runFor(100);
+        world.network().reset("client", world.broker(1).host());
+        world.runFor(2_000);
+
+        assertThat(world.endOffset("t", 0)).isOne();
     }
 }

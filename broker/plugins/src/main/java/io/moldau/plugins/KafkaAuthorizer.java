@@ -58,8 +58,12 @@ final class KafkaAuthorizer implements AuthorizerPort, AclAdminPort {
                 if (failure == null) {
                     ready.complete(null);
                 } else {
-                    ready.completeExceptionally(new IllegalStateException("the authorizer has failed to start"));
-                    LOG.error("the authorizer has failed to start, so all is denied on listener {}", listener, failure);
+                    // The cause comes first, as the broker ends.
+                    try {
+                        LOG.error("the authorizer has failed to start for listener {}", listener, failure);
+                    } finally {
+                        ready.completeExceptionally(new IllegalStateException("the authorizer has failed to start"));
+                    }
                 }
             });
         });
@@ -92,7 +96,8 @@ final class KafkaAuthorizer implements AuthorizerPort, AclAdminPort {
     private static Action action(Question question) {
         return new Action(
                 AclOperation.fromCode(question.operation().code()),
-                new ResourcePattern(ResourceType.fromCode(question.type().code()), question.name(), PatternType.LITERAL),
+                new ResourcePattern(
+                        ResourceType.fromCode(question.type().code()), question.name(), PatternType.LITERAL),
                 question.references(),
                 question.logIfAllowed(),
                 question.logIfDenied());

@@ -175,8 +175,15 @@ public final class RequestDispatcher implements RequestHandler {
         if (plugin == null) {
             begin(request, handler, message);
         } else {
-            request.whenDecided(
-                    access -> ask(access, request, handler, message), () -> begin(request, handler, message));
+            request.whenDecided(access -> ask(access, request, handler, message), () -> {
+                // The client of a lost connection has gone on: a late commit would replace a newer one, or end the
+                // next transaction. Only a producer may close without waiting for its answer.
+                if (request.isAwaited() || handler.api() == ApiKey.PRODUCE) {
+                    begin(request, handler, message);
+                } else {
+                    request.respondNothing();
+                }
+            });
         }
     }
 

@@ -78,6 +78,11 @@ public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerG
         }
 
         @Override
+        public boolean lacksDecisions() {
+            return access.hasFailed();
+        }
+
+        @Override
         public boolean hasRightsOf(MemberClient earlier) {
             return earlier instanceof Client client && access.decidesLike(client.access);
         }

@@ -12,6 +12,11 @@ public interface MemberClient {
     /** Passes on those of the topics that a pattern may show it; on {@code loop}, now or later. */
     void describable(List<String> topics, Loop loop, Consumer<List<String>> then);
 
+    /** Whether the authorizer has failed, so that {@link #describable} may have left out topics on which it has not decided. */
+    default boolean lacksDecisions() {
+        return false;
+    }
+
     /** Whether {@link #describable} answers as it did for an earlier heartbeat. */
     boolean hasRightsOf(MemberClient earlier);
 

@@ -125,7 +125,10 @@ final class Patterns {
         resolution.isRunning = false;
         resolution.endedMs = group.context().nowMs();
         Throwable cause = failure;
-        if (topics != null) {
+        if (resolution.client.lacksDecisions()) {
+            // The result holds for all members with this pattern, which would give up their partitions.
+            cause = new IllegalStateException("the authorizer has failed");
+        } else if (topics != null) {
             try {
                 store(pattern, topics);
             } catch (ApiException e) {
