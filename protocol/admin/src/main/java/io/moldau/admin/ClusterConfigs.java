@@ -33,6 +33,9 @@ final class ClusterConfigs implements ConfigAdmin {
     private static final byte DELETE = 1;
     private static final List<String> ADDRESSES = List.of("listeners", "advertised.listeners");
 
+    /** More resources with short names would exceed the heap that a reader allows one frame. */
+    private static final int MAX_TOGETHER = 250;
+
     private final RequestRouter router;
 
     ClusterConfigs(RequestRouter router) {
@@ -62,8 +65,9 @@ final class ClusterConfigs implements ConfigAdmin {
                 shared.add(resource);
             }
         }
-        if (!shared.isEmpty()) {
-            requests.add(describeTogether(shared, keys, isOmitted));
+        for (int from = 0; from < shared.size(); from += MAX_TOGETHER) {
+            requests.add(describeTogether(
+                    shared.subList(from, Math.min(shared.size(), from + MAX_TOGETHER)), keys, isOmitted));
         }
         return Futures.union(requests);
     }
@@ -130,7 +134,8 @@ final class ClusterConfigs implements ConfigAdmin {
         return alter(resource, set, unset, true);
     }
 
-    private CompletableFuture<Void> alter(ConfigResource resource, Map<String, String> set, Set<String> unset, boolean validateOnly) {
+    private CompletableFuture<Void> alter(
+            ConfigResource resource, Map<String, String> set, Set<String> unset, boolean validateOnly) {
         List<AlterableConfig> changes = new ArrayList<>();
         set.forEach((key, value) -> changes.add(new AlterableConfig(key, SET, value)));
         unset.forEach(key -> changes.add(new AlterableConfig(key, DELETE, null)));
