@@ -11,6 +11,7 @@ import io.moldau.process.BrokerProcess;
 import io.moldau.process.ClassPaths;
 import io.moldau.process.JavaProcess;
 import io.moldau.process.Limits;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Base64;
@@ -59,7 +60,8 @@ class ConfigProviderIT {
     @Test
     void strimzisProvidersReadTheEnvironmentAndASecret() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
-        HttpServer api = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer api =
+                HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
         api.createContext("/", exchange -> {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             byte[] secret = ("{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{\"name\":\"site\"},"

@@ -10,7 +10,7 @@ interface Adapter {
     /** Before the broker's first connection, with the properties file alone. */
     default void prepare(PluginHost host, BrokerConfig config) {}
 
-    /** @throws io.moldau.config.ConfigException if a plug-in cannot work */
+    /** Creates and configures them; throws a {@link io.moldau.config.ConfigException} if one cannot work. */
     void configure(PluginHost host, int brokerId, String clusterId, BrokerConfig config);
 
     /** The listeners are open. */

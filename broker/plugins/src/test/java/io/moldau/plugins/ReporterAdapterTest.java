@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
@@ -29,7 +30,7 @@ class ReporterAdapterTest {
 
     private final PluginHost host = new PluginHost();
     private final ReporterAdapter adapter = new ReporterAdapter();
-    private final Supplier<Object> one = () -> 1.0;
+    private final Supplier<Object> one = new AtomicReference<Object>(1.0)::get;
 
     /** Throws for the metric "throw", and hangs for "hang". */
     public static final class Reporter implements MetricsReporter {

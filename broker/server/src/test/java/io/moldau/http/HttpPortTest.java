@@ -209,10 +209,13 @@ class HttpPortTest {
 
     @Test
     void aLargeBodyThatIsOnlyAnnouncedIsRefusedWithTheLimit() {
-        assertThat(wire.send("POST /echo HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n"
-                        + "Content-Length: 1000000000\r\n\r\n"))
-                .startsWith("HTTP/1.1 413 ")
-                .contains("more than 1048576 bytes");
+        assertThat(wire.send("""
+                        POST /echo HTTP/1.1\r
+                        Host: localhost\r
+                        Expect: 100-continue\r
+                        Content-Length: 1000000000\r
+                        \r
+                        """)).startsWith("HTTP/1.1 413 ").contains("more than 1048576 bytes");
     }
 
     /** Such a page could not read the answer, but make the broker work for it. */

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -80,7 +81,7 @@ public final class CallbackUpdates implements ConfigFeed.Listener {
             return;
         }
         String subject = waiting.keySet().iterator().next();
-        Consumer<QuotaCallbackPort> update = waiting.remove(subject);
+        Consumer<QuotaCallbackPort> update = Objects.requireNonNull(waiting.remove(subject));
         callback.call(LANE, port -> tryAlone(port, update), loop, (hasRun, failure) -> {
             if (Boolean.FALSE.equals(hasRun)
                     || failure instanceof TimeoutException

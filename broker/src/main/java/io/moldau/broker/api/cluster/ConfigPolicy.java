@@ -21,7 +21,7 @@ public final class ConfigPolicy {
     /** {@link ConfigChanges#change} for the resources of one request. */
     interface Guarded {
 
-        /** @param named the edits in the request; called only after {@code edit} has accepted them */
+        /** Stores a change; {@code named} gives the edits in the request, once {@code edit} has accepted them. */
         void change(
                 ConfigResource resource,
                 Supplier<List<ConfigEdit>> named,
@@ -102,7 +102,8 @@ public final class ConfigPolicy {
                 shown = Collections.unmodifiableMap(values);
             } else if (!values.equals(shown)) {
                 throw new ApiException(
-                        ErrorCode.POLICY_VIOLATION, "the settings have changed while the policy checked them; try again");
+                        ErrorCode.POLICY_VIOLATION,
+                        "the settings have changed while the policy checked them; try again");
             }
         }
     }
