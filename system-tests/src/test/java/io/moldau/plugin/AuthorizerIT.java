@@ -6,6 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.plugins.NameAuthorizer;
+import io.moldau.admin.Admin;
+import io.moldau.admin.ClusterAdmin;
+import io.moldau.admin.Probe;
+import io.moldau.config.ClientConfig;
 import io.moldau.process.BrokerFixture;
 import io.moldau.process.BrokerKind;
 import io.moldau.process.DirectConnection;
@@ -19,6 +23,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,6 +58,24 @@ class AuthorizerIT {
     void deniesIfItThrows() throws IOException {
         assertThat(mayDescribe("throwing", "throwing-orders")).isFalse();
         assertThat(mayDescribe("alice", "alice-orders")).isTrue();
+    }
+
+    @Test
+    void aProbeOnWhichItThrowsShowsAnAlarm() {
+        Map<String, String> settings = new HashMap<>();
+        LISTENERS
+                .client(BROKER.broker(), Listener.SASL_PLAINTEXT, login("PLAIN", "throwing"))
+                .forEach((key, value) -> settings.put(key, value.toString()));
+        try (Admin admin = ClusterAdmin.of(ClientConfig.of(settings))) {
+            assertThat(admin.probes()
+                            .probe(admin.probes().bootstrapServers().get(0))
+                            .join())
+                    .isInstanceOfSatisfying(
+                            Probe.Answered.class,
+                            answer -> assertThat(answer.alarms())
+                                    .extracting("name")
+                                    .containsExactly("plugin-failing"));
+        }
     }
 
     @Test

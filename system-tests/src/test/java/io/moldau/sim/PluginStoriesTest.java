@@ -161,6 +161,22 @@ class PluginStoriesTest {
     }
 
     @Test
+    void aListingDoesNotOmitWhatThePluginHasFailedOn() {
+        assertThat(cluster.errors(ApiKey.OFFSET_COMMIT, 2, "committedOffset=42"))
+                .isEmpty();
+        decide((caller, question) -> {
+            if (question.name().equals("t")) {
+                throw new IllegalStateException("the policy source is down");
+            }
+            return true;
+        });
+
+        assertThat(cluster.errors(ApiKey.OFFSET_FETCH, 8, "topics=null"))
+                .containsExactly(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+        assertThat(cluster.ask(ApiKey.METADATA, 12, "topics=null")).isEqualTo("DISCONNECTED");
+    }
+
+    @Test
     void clientsAreSentAwayUntilThePluginIsReady() {
         plugin.ready = new CompletableFuture<>();
         assertThat(cluster.ask(ApiKey.PRODUCE, 9, "")).isEqualTo("DISCONNECTED");

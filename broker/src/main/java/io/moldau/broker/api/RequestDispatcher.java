@@ -199,6 +199,9 @@ public final class RequestDispatcher implements RequestHandler {
             // A controller sends its decisions again after a lost connection, but not after a denial.
             request.disconnect("the authorizer has failed");
             return;
+        } else if (request.access().hasFailed() && handler.api() == ApiKey.DESCRIBE_BROKER) {
+            // After a denial, a check of health would go on without the alarms and call the cluster healthy.
+            throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "the authorizer has failed");
         }
         if (request.quotas().mayBeExempt()
                 && BrokerRequests.includes(message, version)

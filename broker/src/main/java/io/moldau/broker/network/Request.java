@@ -173,9 +173,15 @@ public final class Request {
         return connection.grants();
     }
 
-    /** {@link Access#decide} on the connection's loop; any thread. */
+    /** {@link Access#decide} on the connection's loop; any thread. Disconnects rather than omit what is undecided. */
     public <T> void decide(Function<Access, T> decisions, Consumer<T> then) {
-        loop.run(() -> access().decide(loop, decisions, then));
+        loop.run(() -> access().decide(loop, decisions, decided -> {
+            if (!access().lacksListing()) {
+                then.accept(decided);
+            } else if (outcome == null) {
+                disconnect("the authorizer has failed on a listing");
+            }
+        }));
     }
 
     /** Completes the request with a response that depends on permissions: see {@link #decide}. */

@@ -48,6 +48,13 @@ final class ClusterProbes implements ProbeAdmin {
     /** Kafka names the id of the broker that answers only in the error for another id. */
     private static final Pattern OTHER_ID = Pattern.compile("expected (\\d+)");
 
+    /** The broker cannot tell of its own alarms while its authorizer does not decide who may see them. */
+    private static final Alarm AUTHORIZER_FAILS = new Alarm(
+            "plugin-failing",
+            Alarm.Level.WARNING,
+            "its authorizer has failed on this request",
+            "Look for the plug-in's errors in the server.log.");
+
     private record Identity(
             @Nullable Integer broker,
             @Nullable Long aheadMs,
@@ -137,7 +144,9 @@ final class ClusterProbes implements ProbeAdmin {
         long sentMs = clock.monotonicMs();
         return router.sendToAny(DescribeBrokerRequest.builder().build(), DescribeBrokerResponse.class)
                 .thenApply(answer -> {
-                    if (answer.errorCode() != ErrorCode.NONE.code()) {
+                    if (answer.errorCode() == ErrorCode.BROKER_NOT_AVAILABLE.code()) {
+                        return new Identity(null, null, 0, List.of(AUTHORIZER_FAILS), List.of());
+                    } else if (answer.errorCode() != ErrorCode.NONE.code()) {
                         throw new ApiException(ErrorCode.of(answer.errorCode()));
                     }
                     long roundTripMs = clock.monotonicMs() - sentMs;

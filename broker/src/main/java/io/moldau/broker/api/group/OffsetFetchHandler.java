@@ -193,6 +193,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequest> 
         for (OffsetFetchResponseTopics topic : found.topics()) {
             if (access.allows(Permission.DESCRIBE_TOPIC, topic.name())) {
                 topics.add(topic);
+            } else if (requested.topics() == null && access.hasFailed()) {
+                // Without this topic, the group would seem to have no offsets in it.
+                return failed(requested, ErrorCode.GROUP_AUTHORIZATION_FAILED);
             } else if (requested.topics() != null) {
                 topics.add(new OffsetFetchResponseTopics(
                         topic.name(),

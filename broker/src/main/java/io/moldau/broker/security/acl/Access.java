@@ -140,6 +140,11 @@ public final class Access {
         return answers != null && answers.hasFailed();
     }
 
+    /** Whether a plug-in has failed on the entries of a listing, which would seem not to exist. */
+    public boolean lacksListing() {
+        return answers != null && answers.lacksListing();
+    }
+
     /** Whether the broker has an authorizer. */
     public boolean isRestricted() {
         return acls != null || answers != null;

@@ -7,6 +7,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.security.acl.ResourceType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,6 +79,7 @@ public final class PluginAuthorizer {
         private final Set<Attempt> granted;
         private final Map<Attempt, Boolean> answered = new ConcurrentHashMap<>();
         private volatile boolean hasFailed;
+        private volatile boolean lacksListing;
 
         private Answers(Caller caller, Set<Attempt> granted) {
             this.caller = caller;
@@ -88,7 +90,7 @@ public final class PluginAuthorizer {
         @Nullable
         Boolean find(Attempt attempt) {
             Boolean answer = answered.get(attempt);
-            return answer == null && granted.contains(attempt) ? Boolean.TRUE : answer;
+            return (answer == null && granted.contains(attempt)) ? Boolean.TRUE : answer;
         }
 
         /** The error for an attempt that the request did not ask about, as when a topic was created just now. */
@@ -99,6 +101,10 @@ public final class PluginAuthorizer {
 
         boolean hasFailed() {
             return hasFailed;
+        }
+
+        boolean lacksListing() {
+            return lacksListing;
         }
 
         /** Whether both requests belong to one period of one connection. */
@@ -139,10 +145,13 @@ public final class PluginAuthorizer {
         }
 
         private void note(OpenQuestions open, @Nullable List<Boolean> answers) {
+            List<Attempt> attempts = open.attempts();
             if (answers == null) {
                 hasFailed = true;
+                if (open.use() == OpenQuestions.Use.QUIET && attempts.get(0).type() != ResourceType.CLUSTER) {
+                    lacksListing = true;
+                }
             }
-            List<Attempt> attempts = open.attempts();
             for (int i = 0; i < attempts.size(); i++) {
                 boolean isAllowed = answers != null && answers.get(i);
                 answered.putIfAbsent(attempts.get(i), isAllowed);
