@@ -50,7 +50,7 @@ public final class AskAuthorizerHandler implements ApiHandler<AskAuthorizerReque
     public void handle(Request request, AskAuthorizerRequest message) {
         Plugin<AuthorizerPort> plugin = authorizer;
         if (plugin == null) {
-            request.respond(AskAuthorizerResponse.builder().build());
+            request.respond(AskAuthorizerResponse.builder().authorizer(null).build());
             return;
         }
         if (message.questions().size() > MAX_QUESTIONS) {
