@@ -1,12 +1,11 @@
 package io.moldau.broker;
 
-import io.moldau.broker.plugin.PluginChanges;
-import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
-import io.moldau.broker.api.cluster.ConfigPolicy;
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.AlterConfigPolicyPort;
 import io.moldau.broker.api.cluster.AlterConfigsHandler;
 import io.moldau.broker.api.cluster.AlterQuorumHandler;
 import io.moldau.broker.api.cluster.ConfigChanges;
+import io.moldau.broker.api.cluster.ConfigPolicy;
 import io.moldau.broker.api.cluster.DescribeBrokerHandler;
 import io.moldau.broker.api.cluster.DescribeClusterHandler;
 import io.moldau.broker.api.cluster.DescribeConfigsHandler;
@@ -38,6 +37,7 @@ import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.network.authentication.OpenListeners;
 import io.moldau.broker.network.authentication.SecurityChanges;
+import io.moldau.broker.plugin.PluginChanges;
 import io.moldau.controller.store.ConfigWriter;
 import java.util.List;
 import java.util.Optional;

@@ -1,18 +1,16 @@
 package io.moldau.broker;
 
-import io.moldau.broker.api.cluster.CreateTopicPolicyPort;
-import io.moldau.broker.api.cluster.TopicPolicy;
-import io.moldau.broker.plugin.Plugin;
-import org.jspecify.annotations.Nullable;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AlterPartitionReassignmentsHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.cluster.CreatePartitionsHandler;
+import io.moldau.broker.api.cluster.CreateTopicPolicyPort;
 import io.moldau.broker.api.cluster.CreateTopicsHandler;
 import io.moldau.broker.api.cluster.DeleteTopicsHandler;
 import io.moldau.broker.api.cluster.DescribeElectionHandler;
 import io.moldau.broker.api.cluster.ElectLeadersHandler;
 import io.moldau.broker.api.cluster.ListPartitionReassignmentsHandler;
+import io.moldau.broker.api.cluster.TopicPolicy;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.control.AllocateProducerIdsHandler;
 import io.moldau.broker.api.control.AlterPartitionHandler;
@@ -40,6 +38,7 @@ import io.moldau.broker.metrics.ServerMetrics;
 import io.moldau.broker.partition.IsrChanges;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.Replicas;
+import io.moldau.broker.plugin.Plugin;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ControlConfig;
 import io.moldau.config.InterBrokerProtocol;
@@ -64,6 +63,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a broker's graph that makes it a member of a cluster: the controller that it may become, the controller's
@@ -138,7 +138,8 @@ final class ControlPlane implements Part {
         Plugin<CreateTopicPolicyPort> plugin = ports.plugins().find(CreateTopicPolicyPort.class);
         this.topicPolicy = plugin == null ? null : new TopicPolicy(plugin, broker.loop());
         TopicWriter writer = config.authorizer().enabled() || topicPolicy != null
-                ? new TopicWriter(ports.store(), broker.loop(), ports.random(), topicPolicy) : null;
+                ? new TopicWriter(ports.store(), broker.loop(), ports.random(), topicPolicy)
+                : null;
         this.creation = new AutoCreation(config.topicCreation(), controller, forwarder, broker::image, writer);
         MissedDeletions.removeFrom(metadata, ports.store(), broker.loop());
         MembershipAlarms.Sources known = new MembershipAlarms.Sources(
@@ -219,7 +220,8 @@ final class ControlPlane implements Part {
     @Override
     public List<ApiHandler<?>> handlers() {
         MetadataCache metadata = broker.metadata();
-        ApiHandler<?> createTopics = new CreateTopicsHandler(controller, broker.configs().broker(), metadata, topicPolicy);
+        ApiHandler<?> createTopics =
+                new CreateTopicsHandler(controller, broker.configs().broker(), metadata, topicPolicy);
         return List.of(
                 new LeaderAndIsrHandler(controllerRequests),
                 new UpdateMetadataHandler(controllerRequests),
@@ -228,7 +230,8 @@ final class ControlPlane implements Part {
                 alterPartition,
                 allocateProducerIds,
                 controlledShutdown,
-                // The controller may lack this policy yet, and would take all forwarded requests for those of one client.
+                // The controller may lack this policy yet, and would take all forwarded requests for those of one
+                // client.
                 topicPolicy == null ? forwarding(createTopics) : createTopics,
                 forwarding(new DeleteTopicsHandler(
                         controller, broker.loop(), metadata, broker.config().topicCreation())),

@@ -29,7 +29,10 @@ public final class TunableAuthorizer implements Authorizer, Reconfigurable {
 
     private void record(String step, Map<String, ?> configs) {
         Object partitions = configs.get("offsets.topic.num.partitions");
-        calls.record(step, configs.get(KEY), partitions == null ? "" : partitions.getClass().getSimpleName());
+        calls.record(
+                step,
+                configs.get(KEY),
+                partitions == null ? "" : partitions.getClass().getSimpleName());
     }
 
     @Override
@@ -59,7 +62,8 @@ public final class TunableAuthorizer implements Authorizer, Reconfigurable {
     public Map<Endpoint, ? extends CompletionStage<Void>> start(AuthorizerServerInfo server) {
         calls.record("start");
         return server.endpoints().stream()
-                .collect(Collectors.toMap(endpoint -> endpoint, endpoint -> CompletableFuture.<Void>completedFuture(null)));
+                .collect(Collectors.toMap(
+                        endpoint -> endpoint, endpoint -> CompletableFuture.<Void>completedFuture(null)));
     }
 
     @Override

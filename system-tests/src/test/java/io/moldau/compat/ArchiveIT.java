@@ -1,6 +1,5 @@
 package io.moldau.compat;
 
-import java.util.stream.Stream;
 import static io.moldau.protocol.api.ClientSoftware.VERSION;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,7 +101,9 @@ class ArchiveIT {
         assertThat(home.resolve("lib/plugins").toFile().list())
                 .containsExactlyInAnyOrder("kafka-clients-3.9.2.jar", "moldau-plugins-" + VERSION + ".jar");
         assertThat(home.resolve("libs")).isEmptyDirectory();
-        assertThat(notices).contains("io.netty:netty-buffer", "org.apache.kafka:kafka-clients").doesNotContainIgnoringCase("unknown license");
+        assertThat(notices)
+                .contains("io.netty:netty-buffer", "org.apache.kafka:kafka-clients")
+                .doesNotContainIgnoringCase("unknown license");
     }
 
     /** Root may write anywhere, so it runs the command as nobody. */

@@ -49,11 +49,14 @@ class ExtendedAclAuthorizerIT {
     void keepsItsAclsInZooKeeperWhereTheBuiltInOneFindsThem() throws Exception {
         String classes = compile();
         try (Cluster cluster = Cluster.start("ExtendedAclAuthorizerIT", broker -> {})) {
-            BrokerProcess broker = cluster.add(BrokerKind.MOLDAU, 1, added -> listeners
-                    .configure(added)
-                    .withPlugins(classes, ClassPaths.kafka())
-                    .with("super.users", "User:admin;User:broker;User:ANONYMOUS")
-                    .with("authorizer.class.name", "Extended"));
+            BrokerProcess broker = cluster.add(
+                    BrokerKind.MOLDAU,
+                    1,
+                    added -> listeners
+                            .configure(added)
+                            .withPlugins(classes, ClassPaths.kafka())
+                            .with("super.users", "User:admin;User:broker;User:ANONYMOUS")
+                            .with("authorizer.class.name", "Extended"));
             assertThat(whoMayDescribe(broker)).containsExactly(false, true);
             try (Admin admin = listeners.admin(broker)) {
                 admin.createAcls(List.of(allow("alice", AclOperation.READ, ResourceType.TOPIC, "orders")))

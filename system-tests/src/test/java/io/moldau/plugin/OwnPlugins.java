@@ -34,8 +34,11 @@ public final class OwnPlugins {
     }
 
     private static String pack() {
-        URI location = URI.create(
-                Recorder.class.getProtectionDomain().getCodeSource().getLocation().toString());
+        URI location = URI.create(Recorder.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString());
         Path directory = BrokerFixture.freshDirectory("OwnPlugins");
         try {
             Files.createDirectories(directory);

@@ -106,7 +106,10 @@ final class AclMessages {
         }
         List<DescribeAclsResource> resources = new ArrayList<>();
         patterns.forEach((pattern, entries) -> resources.add(new DescribeAclsResource(
-                pattern.resourceType().code(), pattern.name(), pattern.patternType().code(), List.copyOf(entries))));
+                pattern.resourceType().code(),
+                pattern.name(),
+                pattern.patternType().code(),
+                List.copyOf(entries))));
         return DescribeAclsResponse.builder().resources(resources).build();
     }
 

@@ -51,7 +51,10 @@ final class AuthorizerAdapter implements Adapter {
             int brokerId, String clusterId, BrokerConfig config, List<Endpoint> advertised) {
         List<org.apache.kafka.common.Endpoint> endpoints = advertised.stream()
                 .map(each -> new org.apache.kafka.common.Endpoint(
-                        each.listener(), SecurityProtocol.forName(each.security().name()), each.host(), each.port()))
+                        each.listener(),
+                        SecurityProtocol.forName(each.security().name()),
+                        each.host(),
+                        each.port()))
                 .toList();
         String interBroker = config.network().interBrokerListener();
         return new ServerInfo(

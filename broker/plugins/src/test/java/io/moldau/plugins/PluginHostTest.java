@@ -212,7 +212,8 @@ public class PluginHostTest {
         host.validate(with("my.colour", "blue"));
         beImpatient(50);
 
-        assertThatThrownBy(() -> host.validate(with("my.colour", "slow"))).hasMessageContaining("has not returned after");
+        assertThatThrownBy(() -> host.validate(with("my.colour", "slow")))
+                .hasMessageContaining("has not returned after");
         assertThatThrownBy(() -> host.validate(with("my.colour", "green"))).hasMessageContaining("an earlier change");
         host.validate(with("my.size", "1"));
         assertThat(plugin.calls).doesNotContain("green?");

@@ -1,10 +1,10 @@
 package io.moldau.broker.metadata;
 
-import io.moldau.config.KeyTable;
-import io.moldau.config.PluginConfig;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.ConfigException;
+import io.moldau.config.KeyTable;
+import io.moldau.config.PluginConfig;
 import io.moldau.controller.cluster.ConfigEntity;
 import java.util.ArrayList;
 import java.util.HashMap;

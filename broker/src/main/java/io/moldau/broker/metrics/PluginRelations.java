@@ -1,12 +1,12 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.security.acl.Permission;
-import io.moldau.protocol.relations.View;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.relations.Source.Scope;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.PluginMetric;
 import io.moldau.broker.plugin.Plugins;
+import io.moldau.broker.security.acl.Permission;
+import io.moldau.protocol.relations.View;
 import java.util.concurrent.CompletableFuture;
 
 /** The relation over this broker's plug-ins. Any thread. */
@@ -27,9 +27,7 @@ public record PluginRelations(int brokerId, Plugins plugins) {
                 .integer("errors", "The calls that have thrown, or found too many waiting", count(PluginMetric.ERRORS))
                 .integer("timeouts", "The calls on which the broker has given up", count(PluginMetric.TIMEOUTS))
                 .integer(
-                        "slow_calls",
-                        "The calls that took " + Plugin.SLOW_MS + " ms or more",
-                        count(PluginMetric.SLOW))
+                        "slow_calls", "The calls that took " + Plugin.SLOW_MS + " ms or more", count(PluginMetric.SLOW))
                 .real(
                         "mean_ms",
                         "The mean time of the calls that have ended",

@@ -1,8 +1,8 @@
 package io.moldau.broker.plugin;
 
+import io.moldau.protocol.runtime.Background;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import io.moldau.protocol.runtime.Background;
 
 /** The threads of one plug-in. A lane gets only a few of them, so that calls which hang in one leave the others free. */
 @FunctionalInterface

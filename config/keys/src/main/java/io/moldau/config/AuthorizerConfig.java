@@ -1,10 +1,10 @@
 package io.moldau.config;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of authorisation.
@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * @param plugin the class that decides instead of the stored ACLs, and reads the other two settings itself; or null
  */
 public record AuthorizerConfig(
-        boolean enabled, Set<String> superUsers, boolean allowsIfNoAcl, @Nullable String plugin) {
+        boolean enabled,
+        Set<String> superUsers,
+        boolean allowsIfNoAcl,
+        @Nullable String plugin) {
 
     /** The key of {@link #superUsers}. */
     public static final String SUPER_USERS = "super.users";

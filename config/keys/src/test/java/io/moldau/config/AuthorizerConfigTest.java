@@ -13,11 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AuthorizerConfigTest {
 
     @ParameterizedTest
-    @CsvSource({
-        "authorizer.zookeeper.url, other:2181",
-        "super.users, admin",
-        "allow.everyone.if.no.acl.found, yes"
-    })
+    @CsvSource({"authorizer.zookeeper.url, other:2181", "super.users, admin", "allow.everyone.if.no.acl.found, yes"})
     void refusesWhatItCannotEnforce(String key, String value) {
         assertThatThrownBy(() -> with(key, value))
                 .isInstanceOf(ConfigException.class)

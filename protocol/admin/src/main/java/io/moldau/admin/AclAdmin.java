@@ -1,11 +1,11 @@
 package io.moldau.admin;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.moldau.protocol.security.acl.AclBinding;
 import io.moldau.protocol.security.acl.AclFilter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The ACLs of a cluster. Any thread; listings and changes fail with SECURITY_DISABLED if the cluster has no authorizer. */
 public interface AclAdmin {

@@ -1,13 +1,11 @@
 package io.moldau.admin;
 
-import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.ApiException;
-import io.moldau.protocol.message.AskAuthorizerResponse.AuthorizerAnswer;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.AskAuthorizerRequest;
 import io.moldau.protocol.message.AskAuthorizerRequest.AuthorizerQuestion;
 import io.moldau.protocol.message.AskAuthorizerResponse;
-import io.moldau.protocol.message.AskAuthorizerRequest;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.moldau.protocol.message.AskAuthorizerResponse.AuthorizerAnswer;
 import io.moldau.protocol.message.CreateAclsRequest;
 import io.moldau.protocol.message.CreateAclsRequest.AclCreation;
 import io.moldau.protocol.message.CreateAclsResponse;
@@ -23,8 +21,10 @@ import io.moldau.protocol.security.acl.AclEntry;
 import io.moldau.protocol.security.acl.AclFilter;
 import io.moldau.protocol.security.acl.ResourcePattern;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@link AclAdmin} over Kafka's protocol. Any broker could answer; all requests go to the controller, so that a listing
@@ -119,7 +119,9 @@ final class ClusterAcls implements AclAdmin {
                 host,
                 questions.stream()
                         .map(each -> new AuthorizerQuestion(
-                                each.type().code(), each.name(), each.operation().code()))
+                                each.type().code(),
+                                each.name(),
+                                each.operation().code()))
                         .toList());
         return router.sendToAny(request, AskAuthorizerResponse.class)
                 .thenApply(ClusterAcls::toAnswers)

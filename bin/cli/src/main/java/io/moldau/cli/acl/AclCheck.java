@@ -1,8 +1,7 @@
 package io.moldau.cli.acl;
 
-import io.moldau.admin.AuthorizerAnswers.Asked;
-import java.util.Optional;
 import io.moldau.admin.Admin;
+import io.moldau.admin.AuthorizerAnswers.Asked;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -47,7 +47,10 @@ public final class AclCheck extends AdminCommand {
     @Option(names = "--user", paramLabel = "<name>", required = true, description = "The user")
     private String user = "";
 
-    @Option(names = "--host", paramLabel = "<address>", description = "Its IP address (default: one that no ACL names; for a plug-in, yours)")
+    @Option(
+            names = "--host",
+            paramLabel = "<address>",
+            description = "Its IP address (default: one that no ACL names; for a plug-in, yours)")
     private String host = AclEntry.ANY_HOST;
 
     @Mixin
@@ -107,7 +110,8 @@ public final class AclCheck extends AdminCommand {
 
     private List<Verdict> decide(AclImage image, String principal, List<Asked> questions) {
         return questions.stream()
-                .map(asked -> image.decide(principal, AclText.host(host), asked.operation(), asked.type(), asked.name()))
+                .map(asked ->
+                        image.decide(principal, AclText.host(host), asked.operation(), asked.type(), asked.name()))
                 .map(decision -> new Verdict(decision.isAllowed(), rule(decision)))
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.moldau.cli.top;
 
-import io.moldau.report.Untrusted;
 import io.moldau.admin.ClusterDescription.BrokerDescription;
 import io.moldau.admin.GroupListing;
 import io.moldau.admin.PartialResult;
@@ -8,6 +7,7 @@ import io.moldau.admin.TopicDescription;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.ClusterReport;
 import io.moldau.report.Listing;
+import io.moldau.report.Untrusted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -11,6 +10,7 @@ import io.moldau.protocol.message.AlterConfigsRequest;
 import io.moldau.protocol.message.AlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.AlterConfigsResponse;
 import io.moldau.protocol.message.AlterConfigsResponse.AlterConfigsResourceResponse;
+import io.moldau.protocol.security.Principal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +65,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
                 AlterConfigsHandler::resource,
                 (requested, done) -> guarded.change(
                         resource(requested),
-() -> edits(requested),
+                        () -> edits(requested),
                         (validator, before) -> {
                             requireAwaited.run();
                             return replacement(requested, validator);

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataImage;
@@ -14,6 +13,7 @@ import io.moldau.protocol.message.CreateTopicsRequest;
 import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.moldau.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.moldau.protocol.message.CreateTopicsResponse;
+import io.moldau.protocol.security.Principal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -86,7 +86,9 @@ public final class AutoCreation {
         } else if (name.equals(InternalTopics.OFFSETS)) {
             return requestOffsets();
         }
-        return name.equals(InternalTopics.TRANSACTIONS) ? requestTransactions() : create(client.toString(), ordinary(name), quotas);
+        return name.equals(InternalTopics.TRANSACTIONS)
+                ? requestTransactions()
+                : create(client.toString(), ordinary(name), quotas);
     }
 
     /** The error for a topic that is requested: that of a policy which has refused it a moment ago, or one to retry. */
@@ -97,7 +99,8 @@ public final class AutoCreation {
 
     /** Requests the topic of the group coordinators; false when too many topics are being created. */
     public boolean requestOffsets() {
-        return create(BROKER,
+        return create(
+                BROKER,
                 internal(InternalTopics.OFFSETS, config.offsets(), Map.of("compression.type", "producer")),
                 RequestQuotas.NONE);
     }

@@ -1,12 +1,12 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.plugin.PluginChanges;
-import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.NamedSettings;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.broker.network.authentication.SecurityChanges;
+import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.TopicConfig;
@@ -57,7 +57,16 @@ public final class ConfigChanges {
             int brokerId,
             MetadataCache metadata,
             SecurityChanges security) {
-        this(writer, storeLoop, configs, broker, brokerId, metadata, security, NamedResources.NONE, new PluginChanges(Plugins.NONE, storeLoop));
+        this(
+                writer,
+                storeLoop,
+                configs,
+                broker,
+                brokerId,
+                metadata,
+                security,
+                NamedResources.NONE,
+                new PluginChanges(Plugins.NONE, storeLoop));
     }
 
     /** Changes the settings of groups and subscriptions as well, and asks plug-ins about those of brokers. */
@@ -197,7 +206,8 @@ public final class ConfigChanges {
                     if (encrypted != null) {
                         store.accept(encrypted);
                     } else {
-                        refuse.accept(String.valueOf(Objects.requireNonNull(error).getMessage()));
+                        refuse.accept(
+                                String.valueOf(Objects.requireNonNull(error).getMessage()));
                     }
                 });
         plugins.validate(

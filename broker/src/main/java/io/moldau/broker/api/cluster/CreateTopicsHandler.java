@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.MetadataCache;
@@ -26,6 +25,7 @@ import io.moldau.protocol.message.CreateTopicsResponse;
 import io.moldau.protocol.message.CreateTopicsResponse.CreatableTopicConfigs;
 import io.moldau.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import io.moldau.protocol.message.MetadataLog;
+import io.moldau.protocol.security.Principal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -86,7 +86,11 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
      * request.
      */
     void answer(
-            Principal client, Access access, RequestQuotas quotas, CreateTopicsRequest message, Consumer<CreateTopicsResponse> respond) {
+            Principal client,
+            Access access,
+            RequestQuotas quotas,
+            CreateTopicsRequest message,
+            Consumer<CreateTopicsResponse> respond) {
         Set<String> duplicates = Duplicates.in(
                 message.topics().stream().map(CreatableTopic::name).toList());
         Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
@@ -122,29 +126,25 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             respond.accept(response(results));
             return;
         }
-        creation(client, quotas, message.validateOnly()).accept(
-                wanted,
-                answer -> {
-                    List<TopicImage> created = new ArrayList<>();
-                    answer.ifPresent(outcomes -> {
-                        for (int i = 0; i < wanted.size(); i++) {
-                            results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
-                            TopicImage topic = outcomes.get(i).value();
-                            if (topic != null && !message.validateOnly()) {
-                                created.add(topic);
-                            }
-                        }
+        creation(client, quotas, message.validateOnly()).accept(wanted, answer -> {
+            List<TopicImage> created = new ArrayList<>();
+            answer.ifPresent(outcomes -> {
+                for (int i = 0; i < wanted.size(); i++) {
+                    results.put(wanted.get(i).name(), result(access, wanted.get(i), outcomes.get(i)));
+                    TopicImage topic = outcomes.get(i).value();
+                    if (topic != null && !message.validateOnly()) {
+                        created.add(topic);
+                    }
+                }
+            });
+            metadata.await(
+                    image -> created.stream().allMatch(topic -> isServed(image, topic)), message.timeoutMs(), shown -> {
+                        created.stream()
+                                .filter(topic -> !shown && !isServed(metadata.image(), topic))
+                                .forEach(topic -> results.put(topic.name(), timedOut(topic.name())));
+                        respond.accept(response(results));
                     });
-                    metadata.await(
-                            image -> created.stream().allMatch(topic -> isServed(image, topic)),
-                            message.timeoutMs(),
-                            shown -> {
-                                created.stream()
-                                        .filter(topic -> !shown && !isServed(metadata.image(), topic))
-                                        .forEach(topic -> results.put(topic.name(), timedOut(topic.name())));
-                                respond.accept(response(results));
-                            });
-                });
+        });
     }
 
     private TopicPolicy.Creation creation(Principal client, RequestQuotas quotas, boolean validateOnly) {

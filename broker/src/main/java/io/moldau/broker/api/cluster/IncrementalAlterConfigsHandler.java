@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.network.Request;
 import io.moldau.broker.security.acl.Access;
@@ -11,6 +10,7 @@ import io.moldau.protocol.message.IncrementalAlterConfigsRequest;
 import io.moldau.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse;
 import io.moldau.protocol.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import io.moldau.protocol.security.Principal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
                     } else {
                         guarded.change(
                                 resource(requested),
-() -> edits(requested),
+                                () -> edits(requested),
                                 (validator, before) -> {
                                     requireAwaited.run();
                                     return edit(requested, validator, before);

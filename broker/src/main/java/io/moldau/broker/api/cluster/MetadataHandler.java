@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.protocol.security.Principal;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.coordinator.topics.InternalTopics;
 import io.moldau.broker.metadata.MetadataCache;
@@ -21,6 +20,7 @@ import io.moldau.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.moldau.protocol.message.MetadataResponse;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.moldau.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.moldau.protocol.security.Principal;
 import io.moldau.protocol.security.acl.ResourceType;
 import io.moldau.protocol.wire.Uuid;
 import java.util.ArrayList;
@@ -55,7 +55,8 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
     @Override
     public void handle(Request request, MetadataRequest message) {
         int version = request.header().apiVersion();
-        Predicate<String> create = name -> autoCreation.request(request.identity().principal(), name, request.quotas());
+        Predicate<String> create =
+                name -> autoCreation.request(request.identity().principal(), name, request.quotas());
         // A pass for a plug-in creates nothing, and the response shows the image that it has asked about.
         Function<Access, MetadataImage> pass = access -> {
             MetadataImage image = metadata.image();
@@ -72,8 +73,19 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
 
     /** The response to a request that arrived on {@code listener}: it has the addresses of that listener. */
     MetadataResponse answer(
-Principal client, Access access, RequestQuotas quotas, MetadataRequest message, int version, String listener) {
-        return answer(metadata.image(), access, name -> autoCreation.request(client, name, quotas), message, version, listener);
+            Principal client,
+            Access access,
+            RequestQuotas quotas,
+            MetadataRequest message,
+            int version,
+            String listener) {
+        return answer(
+                metadata.image(),
+                access,
+                name -> autoCreation.request(client, name, quotas),
+                message,
+                version,
+                listener);
     }
 
     private MetadataResponse answer(

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import org.jspecify.annotations.Nullable;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.ConfigEntity;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a topic by writing its settings and assignment to the store, where the controller finds it. Kafka's brokers
@@ -69,8 +69,11 @@ public final class TopicWriter {
             if (policy == null) {
                 storeLoop.run(write);
             } else {
-                policy.checkAutomatic(client, topic,
-                        refusal -> refusal.ifPresentOrElse(e -> done.accept(e.error(), String.valueOf(e.getMessage())), write));
+                policy.checkAutomatic(
+                        client,
+                        topic,
+                        refusal -> refusal.ifPresentOrElse(
+                                e -> done.accept(e.error(), String.valueOf(e.getMessage())), write));
             }
         }
     }

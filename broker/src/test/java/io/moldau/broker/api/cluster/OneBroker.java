@@ -1,7 +1,5 @@
 package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.plugin.PluginChanges;
-import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.CurrentBrokerConfig;
 import io.moldau.broker.metadata.FeatureLevels;
@@ -12,6 +10,8 @@ import io.moldau.broker.network.FakeSasl;
 import io.moldau.broker.network.authentication.FakeOpenListeners;
 import io.moldau.broker.network.authentication.Listeners;
 import io.moldau.broker.network.authentication.SecurityChanges;
+import io.moldau.broker.plugin.PluginChanges;
+import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.SecurityProtocol;

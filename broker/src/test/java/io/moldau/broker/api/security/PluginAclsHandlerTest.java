@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.ServedHandlers;
-import io.moldau.sim.runtime.Timeline;
 import io.moldau.broker.plugin.HeldCalls;
 import io.moldau.broker.plugin.Plugin;
 import io.moldau.broker.plugin.PluginMetric;
@@ -25,6 +24,7 @@ import io.moldau.protocol.message.DescribeAclsResponse;
 import io.moldau.protocol.security.Identity;
 import io.moldau.protocol.security.acl.AclOperation;
 import io.moldau.protocol.security.acl.ResourceType;
+import io.moldau.sim.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

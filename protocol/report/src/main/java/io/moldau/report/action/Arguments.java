@@ -94,8 +94,10 @@ final class Arguments {
         Map<String, String> settings = new LinkedHashMap<>();
         Object all = values.get(name);
         if (all != null) {
-            object(name, all).forEach((key, value) -> settings.put(
-                    text(name, key), value instanceof Boolean ? value.toString() : textOrNumber(name + "." + key, value)));
+            object(name, all)
+                    .forEach((key, value) -> settings.put(
+                            text(name, key),
+                            value instanceof Boolean ? value.toString() : textOrNumber(name + "." + key, value)));
         }
         return settings;
     }

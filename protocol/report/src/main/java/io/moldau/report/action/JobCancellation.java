@@ -62,7 +62,8 @@ public record JobCancellation(JobId id, PrintStream warnings) implements Action 
                 .filter(moving -> JobReport.isRunning(job) && moving.toString().equals(job.get("description")))
                 .findAny()
                 .orElseThrow(JobCancellation::ended);
-        ApiException refusal = Futures.await(admin.partitions().cancel(List.of(partition))).get(partition);
+        ApiException refusal =
+                Futures.await(admin.partitions().cancel(List.of(partition))).get(partition);
         if (refusal != null) {
             throw refusal;
         }

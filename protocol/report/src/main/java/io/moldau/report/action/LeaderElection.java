@@ -67,7 +67,8 @@ public record LeaderElection(List<String> choices, boolean unclean) implements A
                             ? plannedResult(plans.get(each.getKey()))
                             : reason != null && isFailed ? reason.getMessage() : "elected");
         }
-        return new Result(unclean ? withPlans(listing, List.copyOf(needed.keySet()), plans) : listing, needed.size(), failed);
+        return new Result(
+                unclean ? withPlans(listing, List.copyOf(needed.keySet()), plans) : listing, needed.size(), failed);
     }
 
     /** The sentence for a result without rows. */
@@ -92,7 +93,8 @@ public record LeaderElection(List<String> choices, boolean unclean) implements A
         if (result.failed() > 0) {
             return new Outcome(result.failures() + ".", result.listing(), notes);
         }
-        String summary = (dryRun ? "This elects" : "Elected") + " the leader of " + Outcome.partitions(result.needed()) + ".";
+        String summary =
+                (dryRun ? "This elects" : "Elected") + " the leader of " + Outcome.partitions(result.needed()) + ".";
         return new Outcome(result.needed() == 0 ? nothingToDo() : summary, result.listing(), notes);
     }
 
@@ -121,16 +123,20 @@ public record LeaderElection(List<String> choices, boolean unclean) implements A
         return needed;
     }
 
-    private static Map<TopicPartition, ElectionPlan> plans(Admin admin, Collection<TopicPartition> partitions, Consumer<String> losses) {
+    private static Map<TopicPartition, ElectionPlan> plans(
+            Admin admin, Collection<TopicPartition> partitions, Consumer<String> losses) {
         try {
-            Map<TopicPartition, ElectionPlan> plans = Futures.await(admin.partitions().planUncleanElection(partitions));
-            plans.forEach((partition, plan) -> ElectionPreview.lines(partition, plan).forEach(losses));
+            Map<TopicPartition, ElectionPlan> plans =
+                    Futures.await(admin.partitions().planUncleanElection(partitions));
+            plans.forEach(
+                    (partition, plan) -> ElectionPreview.lines(partition, plan).forEach(losses));
             return plans;
         } catch (ApiException e) {
             if (e.error() != ErrorCode.UNSUPPORTED_VERSION) {
                 throw e;
             }
-            losses.accept("The controller is Kafka or an earlier Moldau, and compares no logs: the first live replica leads, even if another has more records.");
+            losses.accept(
+                    "The controller is Kafka or an earlier Moldau, and compares no logs: the first live replica leads, even if another has more records.");
             return Map.of();
         }
     }

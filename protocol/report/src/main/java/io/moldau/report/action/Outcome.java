@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param notes warnings, a line each
  * @param rest completes an action that {@link Action#isLasting lasts}, which may take hours; null if nothing is left
  */
-public record Outcome(String summary, Listing changes, List<String> notes, @Nullable Runnable rest) {
+public record Outcome(
+        String summary,
+        Listing changes,
+        List<String> notes,
+        @Nullable Runnable rest) {
 
     /** An outcome that leaves nothing to do. */
     public Outcome(String summary, Listing changes, List<String> notes) {

@@ -84,7 +84,8 @@ public final class Layout {
         for (LogDirDescription directory : directories) {
             directory.replicas().keySet().stream()
                     .filter(id -> !partitions.containsKey(id))
-                    .forEach(id -> unlisted.computeIfAbsent(directory.broker(), any -> new HashSet<>()).add(id.topic()));
+                    .forEach(id -> unlisted.computeIfAbsent(directory.broker(), any -> new HashSet<>())
+                            .add(id.topic()));
         }
     }
 

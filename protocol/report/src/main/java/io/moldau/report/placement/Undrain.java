@@ -14,7 +14,8 @@ public record Undrain(int broker) implements BrokerPlanner {
     @Override
     public void change(Layout layout) {
         if (!layout.isAlive(broker)) {
-            throw new RefusalException("broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
+            throw new RefusalException(
+                    "broker " + broker + " is not running: start it first; " + layout.describeLiveBrokers());
         }
         BrokerMoves.giveShare(layout, broker);
     }
