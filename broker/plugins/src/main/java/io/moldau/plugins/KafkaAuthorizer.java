@@ -38,7 +38,7 @@ final class KafkaAuthorizer implements AuthorizerPort, AclAdminPort {
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> readiness = new ConcurrentHashMap<>();
 
-    /** Futures of our own, by listener, so that whoever waits for one runs none of the plug-in's code. */
+    /** Futures of our own, by listener, so that a loop that reads one runs none of the plug-in's code. */
     private final CompletableFuture<Map<String, CompletableFuture<Void>>> started = new CompletableFuture<>();
 
     KafkaAuthorizer(Authorizer authorizer) {

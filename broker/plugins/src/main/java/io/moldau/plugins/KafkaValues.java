@@ -149,7 +149,7 @@ final class KafkaValues {
         try {
             return Class.forName(text.trim(), false, KafkaValues.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError e) {
-            return null; // whoever creates the plug-in of that key reports it
+            return null; // the adapter of that key reports it
         }
     }
 }

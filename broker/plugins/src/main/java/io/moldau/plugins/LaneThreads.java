@@ -45,7 +45,7 @@ final class LaneThreads implements Lanes, AutoCloseable {
     private int waiting;
     private long nextSweepNs;
 
-    /** @param timeoutMs after which nobody waits for a call that has found no thread */
+    /** @param timeoutMs after which the caller has given up a call that has found no thread */
     LaneThreads(String name, int maxRunning, int timeoutMs, Clock clock) {
         this.maxRunning = maxRunning;
         this.maxOfLane = Math.max(1, maxRunning / 8);

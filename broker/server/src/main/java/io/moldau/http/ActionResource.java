@@ -143,7 +143,7 @@ final class ActionResource implements Resource, AutoCloseable {
 
     private static HttpException refusal(ProduceException failure) {
         ErrorCode error = failure.errorCode();
-        // Whoever may write to no topic is refused a producer id, in the name of the cluster.
+        // A visitor who may write to no topic is refused a producer id, in the name of the cluster.
         if (error == ErrorCode.TOPIC_AUTHORIZATION_FAILED || error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
             return new HttpException(HttpResponseStatus.FORBIDDEN, "not authorised to write to this topic");
         }

@@ -17,7 +17,7 @@ import java.util.Optional;
 record Query(String method, List<String> path, Map<String, String> parameters, String body, Visitor visitor) {
 
     /**
-     * Parses the target of a request, such as {@code /topics/orders?limit=5}, to a GET that nobody has sent.
+     * Parses the target of a request, such as {@code /topics/orders?limit=5}, to a GET without a visitor.
      *
      * @throws HttpException when it is malformed
      */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches of whole topics. A search has neither a thread nor a client: each request for its progress carries it on as
- * the visitor who asks, so the brokers check the ACLs each time, and end a scan for which nobody asks.
+ * the visitor who asks, so the brokers check the ACLs each time, and end a scan that no visitor polls.
  */
 final class Searches implements Resource {
 

@@ -36,7 +36,7 @@ public final class TerminalScreen implements Screen {
     private final ExitHook hook;
 
     /** Shows the cursor and the shell's screen again. */
-    private final String farewell;
+    private final String restoreSequence;
 
     private boolean isClosed;
 
@@ -44,7 +44,7 @@ public final class TerminalScreen implements Screen {
         this.terminal = terminal;
         this.before = terminal.getAttributes();
         this.display = new Display(terminal, true);
-        this.farewell = sequence(Capability.cursor_visible) + sequence(Capability.exit_ca_mode);
+        this.restoreSequence = sequence(Capability.cursor_visible) + sequence(Capability.exit_ca_mode);
         this.hook = new ExitHook("terminal", this::release);
         terminal.handle(Signal.TSTP, signal -> suspend());
         enter();
@@ -67,7 +67,7 @@ public final class TerminalScreen implements Screen {
     /** Writes past JLine: at the end of the process, its own hook closes the terminal and restores its modes. */
     private void leave() {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        out.print(farewell);
+        out.print(restoreSequence);
     }
 
     private synchronized void release() {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Samples the whole cluster, as brokers do for queries: on the inter-broker listener, and without a check of ACLs.
- * Whoever reads the table must leave out what a visitor may not see.
+ * A reader of the table must leave out what a visitor may not see.
  */
 public final class History {
 

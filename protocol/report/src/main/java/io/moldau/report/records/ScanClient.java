@@ -179,7 +179,7 @@ public final class ScanClient {
      */
     public void stop(Admin admin) {
         ended = true;
-        // Any broker checks the ACLs, and a scan for which nobody asks ends by itself.
+        // Any broker checks the ACLs, and a scan that no client polls ends by itself.
         for (int left = brokers.size(); ; left--) {
             try {
                 send(admin, next().stop(true).build());
