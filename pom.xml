@@ -26,6 +26,7 @@
     <module>protocol/admin</module>
     <module>protocol/report</module>
     <module>broker/plugins</module>
+    <module>broker/s3</module>
     <module>broker/server</module>
     <module>bin/cli</module>
     <module>broker/embedded</module>
@@ -50,6 +51,7 @@
     <pcollections.version>4.0.2</pcollections.version>
     <h2.version>2.5.252</h2.version>
     <microraft.version>0.9</microraft.version>
+    <aws.version>2.59.7</aws.version>
     <jackson.version>2.22.4</jackson.version>
     <metrics.version>4.2.40</metrics.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -147,6 +149,22 @@
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId><version>${project.version}</version></dependency>

@@ -116,6 +116,9 @@ public final class Broker {
         this.telemetry = TelemetryGraph.of(context);
         parts.add(telemetry);
         parts.add(PluginGraph.of(context));
+        if (ports.bucket() != null) {
+            parts.add(new TierGraph(context, ports.bucket(), replication, features));
+        }
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);
         kinds.forEach(kind -> replication.observe(kind::observer));

@@ -4,6 +4,7 @@ import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.plugin.Plugins;
+import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.Consensus;
 import io.moldau.protocol.runtime.Alarms;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *     with one of them is that of a dead process
  * @param alarms of this broker; its caller may raise some as well
  * @param plugins which the broker configures and starts
+ * @param bucket of tiered storage; null if that is off
  */
 public record BrokerPorts(
         Clock clock,
@@ -73,7 +75,8 @@ public record BrokerPorts(
         LogLevels logLevels,
         List<String> holds,
         Alarms alarms,
-        Plugins plugins) {
+        Plugins plugins,
+        @Nullable ObjectStore bucket) {
 
     /** The store that the broker uses, once {@link Startup} has chosen it. */
     MetadataStore store() {
@@ -107,6 +110,7 @@ public record BrokerPorts(
                 logLevels,
                 holds,
                 alarms,
-                plugins);
+                plugins,
+                bucket);
     }
 }

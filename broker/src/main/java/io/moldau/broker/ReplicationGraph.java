@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.metrics.FollowerMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.metrics.ReplicaMetrics;
+import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.partition.ReassignmentJobs;
 import io.moldau.broker.partition.ReplicaFetchers;
@@ -55,8 +56,7 @@ final class ReplicationGraph implements Part {
                 broker.ports().partitionLoops(),
                 broker.ports().clock(),
                 replication,
-                loop -> partition ->
-                        observers.getOrDefault(loop, RoleObserver.NONE).onRole(partition),
+                this::observerOf,
                 partition -> broker.image().mayHave(partition));
         observe(loop -> new ReassignmentJobs(broker.jobs(), loop, broker::image));
     }
@@ -69,6 +69,21 @@ final class ReplicationGraph implements Part {
     /** Adds an observer for the partitions of each loop, after those that are there. */
     void observe(Function<Loop, RoleObserver> observer) {
         broker.ports().partitionLoops().forEach(loop -> observers.merge(loop, observer.apply(loop), RoleObserver::and));
+    }
+
+    /** Looks the observers up at each call: the partitions exist before them. */
+    private RoleObserver observerOf(Loop loop) {
+        return new RoleObserver() {
+            @Override
+            public void onRole(Partition partition) {
+                observers.getOrDefault(loop, RoleObserver.NONE).onRole(partition);
+            }
+
+            @Override
+            public void onConfig(Partition partition) {
+                observers.getOrDefault(loop, RoleObserver.NONE).onConfig(partition);
+            }
+        };
     }
 
     Partitions partitions() {

@@ -294,7 +294,8 @@ public final class SimNode {
                 NO_LOGGERS,
                 List.of(bootId),
                 new Alarms(),
-                authorizer == null ? Plugins.NONE : authorizer.in(started));
+                authorizer == null ? Plugins.NONE : authorizer.in(started),
+                null);
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

@@ -210,7 +210,8 @@ final class LocalBroker implements RunningBroker {
                 new LogbackLevels(),
                 Holds.of(config, bootId),
                 alarms,
-                plugins);
+                plugins,
+                null);
     }
 
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {

@@ -74,6 +74,16 @@ final class EpochLog {
         latestEpochIsEmpty |= kept && epochs.assign(epoch, endOffset);
     }
 
+    /** Replaces all epochs by those of the records in the bucket, from {@code startOffset} on. */
+    void restart(List<EpochStart> entries, long startOffset) {
+        epochs.clear();
+        if (kept) {
+            entries.forEach(entry -> epochs.assign(entry.epoch(), entry.startOffset()));
+            epochs.truncateFromStart(startOffset);
+        }
+        truncated(true);
+    }
+
     /** Called after the append of a batch. */
     void appended(int epoch, long baseOffset) {
         if (epoch > epochs.latestEpoch() && kept) {

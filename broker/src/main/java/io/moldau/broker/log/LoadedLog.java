@@ -21,4 +21,5 @@ record LoadedLog(
         long logStartOffset,
         long highWatermark,
         long recoveryPoint,
-        @Nullable Uuid topicId) {}
+        @Nullable Uuid topicId,
+        boolean isTiered) {}

@@ -17,7 +17,6 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.wire.Uuid;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * durable once {@link #recoveryPoint()} has passed it. An I/O error takes the whole log directory offline: from then on
  * appends fail with KAFKA_STORAGE_ERROR, and reads succeed as far as the disk lets them.
  *
- * <p>Invariants: {@code logStartOffset <= highWatermark <= endOffset}, {@code recoveryPoint <= endOffset}.
+ * <p>Invariants: {@code logStartOffset <= localStartOffset <= highWatermark <= endOffset}, {@code recoveryPoint <= endOffset}.
  */
 public final class Log {
     private final LogContext context;
@@ -110,8 +109,18 @@ public final class Log {
                 written -> {});
     }
 
+    /** The first offset of the partition. In a tiered log it may lie below the first segment. */
     public long logStartOffset() {
         return state.start();
+    }
+
+    /** The first offset that can be read from the segments. */
+    public long localStartOffset() {
+        return state.localStart();
+    }
+
+    public LogTier tier() {
+        return state.tier();
     }
 
     /** The log start offset that survives a kill and a machine crash. It follows a raised one within a write. */

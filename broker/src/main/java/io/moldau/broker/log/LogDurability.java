@@ -320,12 +320,12 @@ final class LogDurability {
     }
 
     /** Called after a full truncation: the log is empty, so there is nothing to flush. */
-    void restartedAt(long offset) {
+    void restartedAt(long startOffset, long offset) {
         truncations++;
         recoveryPoint = offset;
         requestedOffset = offset;
-        durableStart = Math.min(durableStart, offset);
-        startRaised(offset);
+        durableStart = Math.min(durableStart, startOffset);
+        startRaised(startOffset);
         context.dir().recoveryPoints().set(context.partition(), offset);
         context.dir().highWatermarks().set(context.partition(), offset);
     }

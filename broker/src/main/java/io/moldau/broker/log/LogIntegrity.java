@@ -65,7 +65,8 @@ public final class LogIntegrity {
     /** The sealed segments that have offsets of a range, as far as their records are committed and not deleted. */
     public Stream<Sealed> sealed(OffsetRange range) {
         SegmentList segments = state.segments();
-        return IntStream.range(Math.max(0, segments.floor(Math.max(range.start(), state.start()))), segments.size() - 1)
+        return IntStream.range(
+                        Math.max(0, segments.floor(Math.max(range.start(), state.localStart()))), segments.size() - 1)
                 .mapToObj(i -> new Sealed(
                         segments.get(i),
                         new OffsetRange(
@@ -101,7 +102,7 @@ public final class LogIntegrity {
 
     /** Requests an audit of the segment of a slice whose batches a reader could not decode, if it is sealed. */
     public void suspectSegmentOf(LogSlice slice) {
-        long offset = Math.max(slice.baseOffset(), state.start());
+        long offset = Math.max(slice.baseOffset(), state.localStart());
         if (offset < sealedEnd()) {
             quarantine.suspect(OffsetRange.of(offset));
         }

@@ -77,7 +77,8 @@ public final class LogLoader {
     private record Found(
             Set<String> files,
             List<OffsetRange> missing,
-            @Nullable Uuid topicId) {}
+            @Nullable Uuid topicId,
+            LoadedTier tier) {}
 
     /**
      * Creates the partition's directory with an empty log. Nothing is forced to the disk: see {@link LogDurability}.
@@ -99,7 +100,7 @@ public final class LogLoader {
         if (hasId) {
             PartitionMetadataFile.createLazily(disk, directory, topicId);
         }
-        var nothing = new Found(Set.of(), List.of(), hasId ? topicId : null);
+        var nothing = new Found(Set.of(), List.of(), hasId ? topicId : null, LoadedTier.none(context));
         return new Log(context, config, load(context, config, LastShutdown.CLEAN, nothing));
     }
 
@@ -110,9 +111,12 @@ public final class LogLoader {
      */
     public Log open(LogContext context, TopicConfig config, LastShutdown lastRun) throws IOException {
         var stale = new StaleFiles(context.disk(), context.directory(), recovery.cursor());
-        Set<String> files = stale.clear(trustedOffsets(context, lastRun));
+        LoadedTier tier = LoadedTier.read(context);
+        Set<String> files = stale.clear(trustedOffsets(context, lastRun).from(tier.localOffset()));
+        tier.deleteUploaded(files);
         Uuid topicId = files.contains(PartitionMetadataFile.NAME) ? shared(readTopicId(context)) : null;
-        return new Log(context, config, load(context, config, lastRun, new Found(files, stale.missing(), topicId)));
+        return new Log(
+                context, config, load(context, config, lastRun, new Found(files, stale.missing(), topicId, tier)));
     }
 
     private @Nullable Uuid shared(@Nullable Uuid topicId) {
@@ -149,7 +153,8 @@ public final class LogLoader {
             }
             check(context, config, segments, epochs, quarantine, lastRun);
         }
-        long startOffset = startOffset(context, config, segments, files.isEmpty());
+        long localStart = startOffset(context, config, segments, files.isEmpty());
+        long startOffset = found.tier().startOffset(localStart);
         if (segments.active().endOffset() < knownEnd(context, lastRun)) {
             markLostWrites(context);
         }
@@ -162,11 +167,11 @@ public final class LogLoader {
                 LOG.warn("Rebuilding the leader epochs of {} from its log", context.partition());
                 epochs.clear();
             }
-            restoreOldestEpochs(recovery.cursor(), context, segments, epochs, startOffset);
+            restoreOldestEpochs(recovery.cursor(), context, segments, epochs, localStart);
         }
         epochs.truncateFromEnd(endOffset);
         epochs.truncateFromStart(startOffset);
-        quarantine.loaded(new OffsetRange(startOffset, endOffset));
+        quarantine.loaded(new OffsetRange(localStart, endOffset));
         segments.active().unseal();
 
         ProducerLog producers = loadProducers(context, files, segments);
@@ -187,7 +192,8 @@ public final class LogLoader {
                 startOffset,
                 lastRun == LastShutdown.CRASHED ? Math.min(highWatermark, durable) : highWatermark,
                 durable,
-                found.topicId());
+                found.topicId(),
+                startOffset < localStart);
     }
 
     /** Whether the segment that spans an offset has a batch there or later. */

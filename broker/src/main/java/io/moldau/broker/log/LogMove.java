@@ -100,7 +100,7 @@ public final class LogMove {
         this.throttle = throttle;
         this.onEnd = onEnd;
         this.copy = new LogCopy(source.disk(), context.directory(), target.disk(), future);
-        this.progress = new Progress(0, state.start(), 0, false);
+        this.progress = new Progress(0, state.localStart(), 0, false);
         this.job = context.services()
                 .jobs()
                 .start(

@@ -57,6 +57,11 @@ final class LogReader {
      */
     LogSlice read(long offset, int maxBytes, long upperOffset, boolean wholeFirstBatch) {
         context.requireOpen();
+        if (offset >= state.start() && offset < state.localStart()) {
+            throw new ApiException(
+                    ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+                    "only the bucket has offset " + offset + " of " + context.partition());
+        }
         if (offset < state.start() || offset > state.end()) {
             throw new ApiException(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -92,10 +97,11 @@ final class LogReader {
     /** See {@link Log#coldSearch}. */
     @Nullable
     Runnable coldSearch(long timestamp) {
-        if (state.start() == state.end() || isRecent(state.start())) {
+        if (state.localStart() == state.end() || isRecent(state.localStart())) {
             return null;
         }
-        List<Segment> searched = segments.all().subList(Math.max(0, segments.floor(state.start())), segments.size());
+        List<Segment> searched =
+                segments.all().subList(Math.max(0, segments.floor(state.localStart())), segments.size());
         long wanted = timestamp >= 0
                 ? timestamp
                 : searched.stream()
@@ -107,8 +113,8 @@ final class LogReader {
                 .filter(segment -> segment.sizeInBytes() > 0 && segment.knownMaxTimestamp() >= wanted)
                 .map(Segment::extent)
                 .toList();
-        var read =
-                new ColdRead(context.disk(), context.clock(), context.directory(), visited, state.start(), state.end());
+        var read = new ColdRead(
+                context.disk(), context.clock(), context.directory(), visited, state.localStart(), state.end());
         return visited.isEmpty() ? null : () -> read.loadTimestamp(wanted);
     }
 
@@ -377,7 +383,7 @@ final class LogReader {
     @Nullable
     TimestampedOffset offsetForTimestamp(long timestamp) {
         TimestampedOffset found =
-                search((all, batches) -> new TimestampSearch(all, batches, state.start()).first(timestamp));
+                search((all, batches) -> new TimestampSearch(all, batches, state.localStart()).first(timestamp));
         requireUndamagedBelow(found == null ? state.end() : found.offset() + 1);
         return found;
     }
@@ -386,12 +392,12 @@ final class LogReader {
     @Nullable
     TimestampedOffset offsetOfMaxTimestamp() {
         requireUndamagedBelow(state.end());
-        return search((all, batches) -> new TimestampSearch(all, batches, state.start()).maxTimestamp());
+        return search((all, batches) -> new TimestampSearch(all, batches, state.localStart()).maxTimestamp());
     }
 
     /** A damaged batch may have the timestamp that a search wants. */
     private void requireUndamagedBelow(long offset) {
-        OffsetRange damaged = quarantine.firstDamaged(state.start(), offset);
+        OffsetRange damaged = quarantine.firstDamaged(state.localStart(), offset);
         if (damaged != null) {
             throw quarantine.refusal(damaged);
         }
@@ -409,7 +415,7 @@ final class LogReader {
         try {
             return search.run(segments, cursor);
         } catch (CorruptSegmentException | IOException e) {
-            throw failureFrom(state.start(), e);
+            throw failureFrom(state.localStart(), e);
         } finally {
             cursor.stop();
             state.files().used();

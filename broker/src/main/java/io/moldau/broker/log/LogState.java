@@ -41,6 +41,7 @@ final class LogState {
     private final LogIntegrity integrity;
     private final BatchCursor cursor;
     private final OpenFiles files;
+    private final LogTier tier;
 
     /** The first offset that may be read. */
     private long start;
@@ -68,6 +69,7 @@ final class LogState {
         this.durability = new LogDurability(context, segments, epochs, start, loaded.recoveryPoint());
         this.integrity = new LogIntegrity(context, this, loaded.quarantine());
         this.compaction = new LogCompaction(context, this, cursor);
+        this.tier = new LogTier(context, this, loaded.isTiered());
     }
 
     SegmentList segments() {
@@ -98,6 +100,15 @@ final class LogState {
         return start;
     }
 
+    /** The first offset that can be read from the segments; the bucket has those below it. */
+    long localStart() {
+        return Math.max(start, Math.min(segments.first().baseOffset(), end));
+    }
+
+    LogTier tier() {
+        return tier;
+    }
+
     long highWatermark() {
         return highWatermark;
     }
@@ -111,7 +122,7 @@ final class LogState {
     }
 
     void setHighWatermark(long offset) {
-        highWatermark = Math.max(start, Math.min(offset, end));
+        highWatermark = Math.max(localStart(), Math.min(offset, end));
     }
 
     /** The high watermark, or the first record below it whose transaction is undecided (KIP-98). */
@@ -183,7 +194,8 @@ final class LogState {
             return;
         }
         if (offset < segments.first().baseOffset()) {
-            restartAt(offset, limits, nowMs);
+            // A higher start would delete the records that only the bucket has, should this replica lead.
+            restartAt(tier.hasRemoteRecords() ? Math.min(start, offset) : offset, limits, nowMs);
             return;
         }
         try {
@@ -208,6 +220,7 @@ final class LogState {
         } catch (IOException e) {
             throw context.dir().fail("truncating " + context.partition(), e);
         }
+        tier.truncated();
         boundsChanged();
     }
 
@@ -239,11 +252,32 @@ final class LogState {
             highWatermark = offset;
             end = offset;
             compaction.truncatedTo(oldBaseOffset);
-            durability.restartedAt(offset);
+            durability.restartedAt(offset, offset);
             durability.persistTruncation(true);
             epochs.truncated(epochs.epochs().clear());
         } catch (IOException e) {
             throw context.dir().fail("truncating " + context.partition() + " fully", e);
+        }
+        tier.truncated();
+        boundsChanged();
+    }
+
+    /** Removes all segments, and continues where the bucket ends. The {@link LogTier} has noted that durably. */
+    void restartAt(RemoteLog.Tail tail, long startOffset, TopicConfig.Segments limits, long nowMs) {
+        context.requireWritable();
+        try {
+            long oldBaseOffset = segments.first().baseOffset();
+            replaceAllSegments(tail.endOffset(), limits, nowMs);
+            start = startOffset;
+            highWatermark = tail.endOffset();
+            end = tail.endOffset();
+            producers.restartAt(end, tail.producers());
+            compaction.truncatedTo(oldBaseOffset);
+            durability.restartedAt(start, end);
+            durability.persistTruncation(true);
+            epochs.restart(tail.epochs(), start);
+        } catch (IOException e) {
+            throw context.dir().fail("restarting " + context.partition() + " at the end of the bucket", e);
         }
         boundsChanged();
     }
@@ -296,15 +330,18 @@ final class LogState {
     }
 
     private void boundsChanged() {
-        integrity.quarantine().retain(start, end);
+        integrity.quarantine().retain(localStart(), end);
         onStart.run();
     }
 
     /** Deletes the oldest segments that are below the start or beyond the topic's limits; returns how many. */
     int deleteOldSegments(TopicConfig config, long nowMs) {
         try {
-            int count = new Retention(config.retention(), start, highWatermark, nowMs, segments.sizeInBytes())
-                    .countDeletable(segments, cursor);
+            // While the bucket has older records, the limits apply to these first: the leader raises the start.
+            int count = tier.hasRemoteRecords()
+                    ? 0
+                    : new Retention(config.retention(), start, highWatermark, nowMs, segments.sizeInBytes())
+                            .countDeletable(segments, cursor);
             if (count == segments.size()) {
                 roll(end, config.segments(), nowMs);
             }
@@ -327,6 +364,20 @@ final class LogState {
         raiseStart(newStart);
         producers.deletedBefore(segments.first().baseOffset());
         markDeleted(old, limits);
+    }
+
+    /** Deletes the segments below one that begins at {@code offset}, and keeps the start; returns how many. */
+    int deleteLocalBelow(long offset, TopicConfig.Segments limits) {
+        List<Segment> old = segments.removeFirst(Math.max(0, segments.floor(offset)));
+        LOG.info("{} leaves {} segments below offset {} to the bucket", context.partition(), old.size(), offset);
+        try {
+            producers.deletedBefore(segments.first().baseOffset());
+            markDeleted(old, limits);
+        } catch (IOException e) {
+            throw context.dir().fail("deleting uploaded segments of " + context.partition(), e);
+        }
+        boundsChanged();
+        return old.size();
     }
 
     /** Renames the files of segments now, so that no restart finds them, and deletes them after the topic's delay. */

@@ -2,6 +2,7 @@ package io.moldau.broker.log;
 
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.producer.CorruptSnapshotException;
 import io.moldau.broker.log.producer.ProducerStates;
 import io.moldau.broker.log.producer.SnapshotFiles;
 import io.moldau.broker.log.segment.AbortedTransaction;
@@ -12,6 +13,7 @@ import io.moldau.broker.log.segment.SegmentList;
 import io.moldau.broker.log.segment.TransactionIndex;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,6 +190,18 @@ final class ProducerLog {
     void clear() throws IOException {
         states.clear();
         snapshots.deleteAll();
+    }
+
+    /** Replaces all state by a snapshot that another replica took at {@code endOffset}, where the log is empty. */
+    void restartAt(long endOffset, ByteBuffer snapshot) throws IOException {
+        clear();
+        try {
+            states.restore(snapshot.duplicate());
+        } catch (CorruptSnapshotException e) {
+            states.clear();
+            LOG.warn("The producers of {} are unknown: {}", context.partition(), e.getMessage());
+        }
+        snapshot(endOffset);
     }
 
     /** Called after the cleaner merges the segments between two offsets: snapshots exist only at segment boundaries. */

@@ -119,6 +119,7 @@ public final class Partition {
             // A lower min.insync.replicas may let the high watermark advance.
             leadership.advanceHighWatermark();
         }
+        ports.observer().onConfig(this);
     }
 
     /**

@@ -72,7 +72,7 @@ public final class ReassignmentJobs implements RoleObserver {
         if (!reassignment.job().isRunning()) {
             return;
         }
-        long start = partition.log().logStartOffset();
+        long start = partition.log().localStartOffset();
         double offsets = (double) Math.max(1, partition.log().endOffset() - start);
         for (FollowerStatus follower : partition.followers()) {
             Attempt copy = reassignment.copies().get(follower.broker());

@@ -10,11 +10,24 @@ public interface RoleObserver {
     /** The replica has taken the role that {@link Partition#role()} returns; Unassigned also before it is removed. */
     void onRole(Partition partition);
 
+    /** The replica's log has taken the settings of its topic again; they may have changed. */
+    default void onConfig(Partition partition) {}
+
     /** This observer, then another. */
     default RoleObserver and(RoleObserver next) {
-        return partition -> {
-            onRole(partition);
-            next.onRole(partition);
+        RoleObserver first = this;
+        return new RoleObserver() {
+            @Override
+            public void onRole(Partition partition) {
+                first.onRole(partition);
+                next.onRole(partition);
+            }
+
+            @Override
+            public void onConfig(Partition partition) {
+                first.onConfig(partition);
+                next.onConfig(partition);
+            }
         };
     }
 }

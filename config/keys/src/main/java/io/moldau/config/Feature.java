@@ -28,6 +28,9 @@ public record Feature(String name, int highest) {
     /** The consumer protocol of groups (KIP-848). */
     public static final Feature GROUPS = named("group.version").orElseThrow();
 
+    /** Tiered storage. */
+    public static final Feature REMOTE = named("remote.version").orElseThrow();
+
     /** The features of this release. */
     public static List<Feature> all() {
         return ALL;

@@ -83,7 +83,8 @@ final class RunningBroker {
                 new NoLevels(),
                 List.of("broker " + config.brokerId()),
                 new Alarms(),
-                new NoPlugins(loops.background()));
+                new NoPlugins(loops.background()),
+                null);
         this.started = Broker.startWithoutMetrics(config, ports);
     }
 

@@ -7,6 +7,7 @@ import io.moldau.broker.log.checkpoint.AbortCountsFile;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
 import io.moldau.broker.log.checkpoint.QuarantineFile;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.DiskFullException;
 import io.moldau.broker.log.move.FileCopier.Stamp;
@@ -44,7 +45,7 @@ public final class LogCopy {
 
     /** Files that change in place, so that neither their size nor their time need show it. */
     private static final Set<String> REWRITTEN =
-            Set.of(LeaderEpochFile.NAME, QuarantineFile.NAME, AbortCountsFile.NAME);
+            Set.of(LeaderEpochFile.NAME, QuarantineFile.NAME, AbortCountsFile.NAME, TierFile.NAME);
 
     private static final List<String> TRANSIENT =
             List.of(SegmentFiles.DELETED, SegmentFiles.CLEANED, SegmentFiles.SWAP, SegmentFiles.TEMPORARY);

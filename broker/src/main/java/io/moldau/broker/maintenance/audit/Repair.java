@@ -154,7 +154,7 @@ final class Repair {
     private CompletableFuture<Void> copyAll(int broker) {
         requireCopiedUpTo(log.compaction().firstDirtyOffset());
         List<Sealed> all = log.integrity().sealed(OffsetRange.ALL).toList();
-        var range = new OffsetRange(log.logStartOffset(), copiedEnd());
+        var range = new OffsetRange(log.localStartOffset(), copiedEnd());
         return rewrite(
                 all,
                 new TransactionReplay(log),

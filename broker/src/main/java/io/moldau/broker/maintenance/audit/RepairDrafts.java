@@ -50,7 +50,7 @@ final class RepairDrafts {
         this.transactions = transactions;
         this.nextOffset = old.get(0).offsets().start();
         this.endOffset = old.get(old.size() - 1).offsets().end();
-        this.logStartOffset = log.logStartOffset();
+        this.logStartOffset = log.localStartOffset();
         old.forEach(each -> pending.put(each.offsets().start(), each.segment().lastAppendMs()));
     }
 

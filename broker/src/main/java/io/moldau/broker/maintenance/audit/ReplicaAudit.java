@@ -69,7 +69,7 @@ final class ReplicaAudit {
                 throw new CompletionException(cause);
             }
             if (!steps.context().isClosed() && !steps.isCancelled().getAsBoolean()) {
-                OffsetRange offsets = wanted.from(log.logStartOffset()).below(log.endOffset());
+                OffsetRange offsets = wanted.from(log.localStartOffset()).below(log.endOffset());
                 listener.onFinding(new Finding(
                         log.partition(),
                         offsets.start(),
@@ -108,7 +108,7 @@ final class ReplicaAudit {
                     .sealed(range)
                     .mapToLong(each -> each.offsets().end())
                     .max()
-                    .orElse(log.logStartOffset())));
+                    .orElse(log.localStartOffset())));
         }
         if (round > MAX_ROUNDS) {
             throw new AuditSteps.Outdated();
@@ -120,7 +120,7 @@ final class ReplicaAudit {
                     }
                     throw new CompletionException(AuditSteps.causeOf(error));
                 })
-                .thenCompose(done -> done || segment.offsets().end() <= log.logStartOffset()
+                .thenCompose(done -> done || segment.offsets().end() <= log.localStartOffset()
                         ? auditFrom(range.from(segment.offsets().end()), 1)
                         : auditFrom(range.from(segment.offsets().start()), round + 1));
     }
@@ -138,7 +138,7 @@ final class ReplicaAudit {
                     // Before any wait for another replica.
                     check.defects()
                             .forEach(defect -> steps.quarantine()
-                                    .update(defect.offsets().from(log.logStartOffset()), List.of(defect.offsets())));
+                                    .update(defect.offsets().from(log.localStartOffset()), List.of(defect.offsets())));
                     return new SegmentComparison(own, check).judge();
                 })
                 .thenCompose(verdict -> {
@@ -164,7 +164,7 @@ final class ReplicaAudit {
                 .toList();
         OffsetRange offsets = ranges.stream().reduce(OffsetRange::span).orElse(check.served());
         if (proven) {
-            steps.quarantine().update(check.served().from(log.logStartOffset()), ranges);
+            steps.quarantine().update(check.served().from(log.localStartOffset()), ranges);
         }
         var repair = new Repair(own.limitedBy(repairThrottle), check, damage, rules, proven && acceptsLoss);
         return repair.run().handle((installed, error) -> {

@@ -61,11 +61,11 @@ public final class ReplicaReads {
         if (!request.topicId().equals(log.topicId())) {
             throw new ReadFailure(ErrorCode.INCONSISTENT_TOPIC_ID, "its log belongs to another topic of that name");
         }
-        if (request.startOffset() < log.logStartOffset()) {
+        if (request.startOffset() < log.localStartOffset()) {
             throw new ReadFailure(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "its log starts at offset " + log.logStartOffset(),
-                    log.logStartOffset());
+                    "its log starts at offset " + log.localStartOffset(),
+                    log.localStartOffset());
         }
         boolean hasEpoch = request.lastEpoch() != LeaderEpochs.NO_EPOCH;
         if (request.endOffset() > (hasEpoch ? log.endOffset() : log.highWatermark())) {

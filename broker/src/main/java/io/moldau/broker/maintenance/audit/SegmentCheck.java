@@ -72,7 +72,7 @@ final class SegmentCheck {
         this.sealed = sealed;
         this.rules = rules;
         this.replay = replay;
-        this.logStartOffset = steps.log().logStartOffset();
+        this.logStartOffset = steps.log().localStartOffset();
         this.compacted = steps.log().compaction().mayHaveGaps();
         this.hasWrongEpoch = steps.log().epochs().contradiction(compacted);
         this.nextOffset = sealed.offsets().start();

@@ -40,7 +40,7 @@ final class TransactionReplay {
 
     /** Call it on the partition's loop. */
     TransactionReplay(Log log) {
-        this.logStartOffset = log.logStartOffset();
+        this.logStartOffset = log.localStartOffset();
         this.trustsSnapshots = !log.compaction().mayHaveGaps();
         this.context = log.integrity().context();
     }

@@ -1,0 +1,45 @@
+package io.moldau.broker;
+
+import io.moldau.broker.metadata.FeatureLevels;
+import io.moldau.broker.tier.Duty;
+import io.moldau.broker.tier.TierPorts;
+import io.moldau.broker.tier.TierShard;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.config.Feature;
+import io.moldau.config.RemoteConfig;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The part of a broker's graph that keeps older records in a bucket. Only a broker with a bucket has it. */
+final class TierGraph implements Part {
+    private final BrokerContext broker;
+    private final TierPorts ports;
+    private final List<TierShard> shards = new ArrayList<>();
+
+    TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
+        this.broker = broker;
+        this.ports = new TierPorts(
+                broker.id(),
+                broker.clusterId(),
+                store,
+                () -> RemoteConfig.of(broker.configs().broker().get().settings()),
+                () -> features.inForce().level(Feature.REMOTE) > 0,
+                broker::image,
+                broker.ports().background(),
+                broker.ports().clock(),
+                broker.ports().random(),
+                broker.jobs(),
+                broker.ports().alarms());
+        replication.observe(loop -> {
+            TierShard shard = new TierShard(ports, loop, this::duties);
+            shards.add(shard);
+            return shard;
+        });
+    }
+
+    private List<Duty> duties(TieredReplica replica) {
+        List<Duty> duties = new ArrayList<>();
+        return duties;
+    }
+}

@@ -1,0 +1,82 @@
+package io.moldau.broker.log;
+
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.TierFile;
+import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the {@link TierFile} of a log that is being opened, if it has one. Blocks; used once. */
+final class LoadedTier {
+    private static final Logger LOG = LoggerFactory.getLogger(LoadedTier.class);
+
+    /** Stands for a damaged file: the checkpoint has the start, and no segment is known to be in the bucket. */
+    private static final TierFile DAMAGED = new TierFile(0, 0);
+
+    private final LogContext context;
+    private final @Nullable TierFile file;
+
+    private LoadedTier(LogContext context, @Nullable TierFile file) {
+        this.context = context;
+        this.file = file;
+    }
+
+    static LoadedTier none(LogContext context) {
+        return new LoadedTier(context, null);
+    }
+
+    static LoadedTier read(LogContext context) throws IOException {
+        if (!context.disk().exists(context.directory() + "/" + TierFile.NAME)) {
+            return none(context);
+        }
+        try {
+            return new LoadedTier(context, TierFile.read(context.disk(), context.directory()));
+        } catch (MalformedFileException e) {
+            LOG.warn("{} counts as tiered from its checkpointed start on: {}", context.partition(), e.getMessage());
+            return new LoadedTier(context, DAMAGED);
+        }
+    }
+
+    /** No segment below it is missed. */
+    long localOffset() {
+        return file == null ? 0 : file.localOffset();
+    }
+
+    /** Finishes a deletion that a crash has undone in part: it may have left gaps. Updates {@code names}. */
+    void deleteUploaded(Set<String> names) throws IOException {
+        if (file == null) {
+            return;
+        }
+        var bases = new TreeSet<Long>();
+        names.forEach(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG).ifPresent(bases::add));
+        Long first = bases.floor(file.localOffset());
+        for (long base : bases.headSet(first == null ? 0 : first)) {
+            for (String suffix : SegmentFiles.SEGMENT_SUFFIXES) {
+                context.disk().delete(SegmentFiles.path(context.directory(), base, suffix));
+                names.remove(SegmentFiles.name(base, suffix));
+            }
+        }
+    }
+
+    /** The log start offset, given the first offset that the segments serve. Makes the file agree with both. */
+    long startOffset(long localStart) throws IOException {
+        if (file == null) {
+            return localStart;
+        }
+        long checkpoint = context.dir().logStartOffsets().get(context.partition(), 0);
+        long start = Math.max(checkpoint, file.startOffset());
+        if (start >= localStart) {
+            TierFile.delete(context.disk(), context.directory());
+            return localStart;
+        }
+        if (file.localOffset() != localStart) {
+            new TierFile(start, localStart).write(context.disk(), context.directory());
+        }
+        return start;
+    }
+}

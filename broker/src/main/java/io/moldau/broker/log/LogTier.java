@@ -1,0 +1,164 @@
+package io.moldau.broker.log;
+
+import io.moldau.broker.log.checkpoint.TierFile;
+import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.segment.SegmentList;
+import io.moldau.config.TopicConfig;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The border between a log's segments and the older records that only the bucket has. Owned by the log, on the
+ * partition's loop.
+ *
+ * <p>Invariant: the log starts below its first segment only while its directory has a {@link TierFile}.
+ */
+public final class LogTier {
+    /** In place of an offset: the replica has not read the manifest. */
+    public static final long UNKNOWN = -1;
+
+    private final LogContext context;
+    private final LogState state;
+
+    /** Whether the directory has a {@link TierFile}, or is about to. */
+    private boolean marked;
+
+    private long uploadedEnd = UNKNOWN;
+    private @Nullable Supplier<@Nullable RemoteLog> remote;
+
+    /** The last change of the file. Changes run in the order of their calls. */
+    private @Nullable CompletableFuture<Boolean> lastChange;
+
+    LogTier(LogContext context, LogState state, boolean marked) {
+        this.context = context;
+        this.state = state;
+        this.marked = marked;
+    }
+
+    /** Whether the log's directory says that the bucket has, or had, records that the segments lack. */
+    public boolean isMarked() {
+        return marked;
+    }
+
+    /** Whether the log starts below its first segment. */
+    public boolean hasRemoteRecords() {
+        return state.start() < state.localStart();
+    }
+
+    /** The exclusive end of this log's records in the bucket, when the replica last looked; or {@link #UNKNOWN}. */
+    public long uploadedEnd() {
+        return uploadedEnd;
+    }
+
+    public void setUploadedEnd(long offset) {
+        uploadedEnd = offset;
+    }
+
+    /** Connects the log with the bucket. The source is asked whenever a request needs the bucket. */
+    public void attach(Supplier<@Nullable RemoteLog> source) {
+        remote = source;
+    }
+
+    /** The partition in the bucket; null if this broker has no bucket, or the topic has no id. */
+    public @Nullable RemoteLog remote() {
+        return remote == null ? null : remote.get();
+    }
+
+    /**
+     * Deletes the sealed segments that end at or below an offset. The log start offset stays.
+     *
+     * @param offset the caller has proof that the bucket has this log's records from its start up to there
+     * @return the number of deleted segments, on the loop; 0 if the log was truncated or closed meanwhile
+     */
+    public CompletableFuture<Integer> deleteLocalBelow(long offset, TopicConfig.Segments limits) {
+        context.requireWritable();
+        SegmentList segments = state.segments();
+        // Below the recovery point the next segment and its producer snapshot survive a crash.
+        long safe = Math.min(
+                offset, Math.min(state.highWatermark(), state.durability().recoveryPoint()));
+        int count = segments.floor(safe);
+        if (count <= 0) {
+            return CompletableFuture.completedFuture(0);
+        }
+        long border = segments.get(count).baseOffset();
+        return mark(state.start(), border).thenApply(holds -> holds ? state.deleteLocalBelow(border, limits) : 0);
+    }
+
+    /**
+     * Removes all records, and continues where the bucket ends. For a follower.
+     *
+     * @param startOffset of the partition; below the tail's end
+     * @param stillWanted asked just before the log changes
+     * @return whether the log has restarted, on the loop; it appends nothing before that is durable
+     */
+    public CompletableFuture<Boolean> restartAt(
+            RemoteLog.Tail tail, long startOffset, TopicConfig.Segments limits, BooleanSupplier stillWanted) {
+        context.requireWritable();
+        return mark(startOffset, tail.endOffset()).thenApply(holds -> {
+            if (holds && stillWanted.getAsBoolean()) {
+                state.restartAt(tail, startOffset, limits, context.clock().wallMs());
+                return true;
+            }
+            withdraw();
+            return false;
+        });
+    }
+
+    /** Completes with whether the file is durable, and the log is still the one of this call. */
+    private CompletableFuture<Boolean> mark(long startOffset, long localOffset) {
+        int truncations = state.durability().truncations();
+        marked = true;
+        var file = new TierFile(startOffset, localOffset);
+        return change(file)
+                .thenApply(
+                        written -> written && truncations == state.durability().truncations());
+    }
+
+    /**
+     * Makes the file claim no more than the segments lack, and removes it if they lack nothing. Otherwise the next start
+     * would drop segments whose records the bucket may not have.
+     *
+     * @return whether that is durable, on the loop
+     */
+    CompletableFuture<Boolean> withdraw() {
+        if (!marked) {
+            return CompletableFuture.completedFuture(true);
+        }
+        marked = hasRemoteRecords();
+        return change(marked ? new TierFile(state.start(), state.localStart()) : null);
+    }
+
+    /** Called after a truncation: the log may get other records than the bucket has. */
+    void truncated() {
+        uploadedEnd = UNKNOWN;
+        var unused = withdraw();
+    }
+
+    private CompletableFuture<Boolean> change(@Nullable TierFile file) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        CompletableFuture<Boolean> before = lastChange == null ? CompletableFuture.completedFuture(true) : lastChange;
+        lastChange = done;
+        var unused = before.thenRun(() -> write(file, done));
+        return done;
+    }
+
+    private void write(@Nullable TierFile file, CompletableFuture<Boolean> done) {
+        if (context.isClosed() || !context.dir().isOnline()) {
+            done.complete(false);
+            return;
+        }
+        context.inBackground(
+                "noting the remote records of",
+                () -> {
+                    if (file == null) {
+                        TierFile.delete(context.disk(), context.directory());
+                    } else {
+                        file.write(context.disk(), context.directory());
+                    }
+                    return true;
+                },
+                written -> done.complete(written != null && !context.isClosed()));
+    }
+}

@@ -1,0 +1,22 @@
+package io.moldau.broker.log;
+
+import io.moldau.broker.log.checkpoint.EpochStart;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What the bucket has of one partition, as its replica uses it. On the partition's loop, where futures complete. */
+public interface RemoteLog {
+    /**
+     * What a replica needs to begin where the bucket ends.
+     *
+     * @param startOffset of the partition, as far as the bucket knows
+     * @param endOffset exclusive
+     * @param producers the producer snapshot at {@code endOffset}
+     */
+    record Tail(long startOffset, long endOffset, List<EpochStart> epochs, ByteBuffer producers) {}
+
+    /** Reads the end of the bucket's records; null if it has none. */
+    CompletableFuture<@Nullable Tail> tail();
+}

@@ -1,0 +1,171 @@
+package io.moldau.broker.tier;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteLog;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.config.RemoteConfig;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.transport.client.Backoff;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A replica with its partition in the bucket. Runs its duties in turn. Owned by a {@link TierShard}, on its loop. */
+public final class TieredReplica implements RemoteLog {
+    private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
+
+    /**
+     * A duty whose last step has failed.
+     *
+     * @param sinceMs the first of the consecutive failures, on the wall clock
+     * @param retryMs on the monotonic clock
+     */
+    public record Failure(String duty, String reason, int count, long sinceMs, long retryMs) {}
+
+    private final Partition partition;
+    private final RemotePartition objects;
+    private final TierPorts ports;
+    private final Map<Duty, Failure> failures = new LinkedHashMap<>(0);
+    private List<Duty> duties = List.of();
+    private int next;
+    private boolean busy;
+    private boolean ended;
+
+    TieredReplica(Partition partition, RemotePartition objects, TierPorts ports) {
+        this.partition = partition;
+        this.objects = objects;
+        this.ports = ports;
+    }
+
+    void assign(List<Duty> all) {
+        duties = all;
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    public Log log() {
+        return partition.log();
+    }
+
+    public RemotePartition objects() {
+        return objects;
+    }
+
+    public TierPorts ports() {
+        return ports;
+    }
+
+    public Loop loop() {
+        return objects.bucket().loop();
+    }
+
+    /** Whether this broker no longer has the replica, or stops: its log may be closed. */
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    public List<Failure> failures() {
+        return List.copyOf(failures.values());
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Tail> tail() {
+        return objects.manifest().thenCompose(stored -> {
+            if (stored == null
+                    || stored.manifest().startOffset() >= stored.manifest().endOffset()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            Manifest manifest = stored.manifest();
+            return objects.segmentAt(manifest, manifest.endOffset() - 1)
+                    .thenCompose(last -> objects.read(objects.key(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT)))
+                    .thenApply(snapshot -> new Tail(
+                            manifest.startOffset(),
+                            manifest.endOffset(),
+                            manifest.epochs(),
+                            ByteBuffer.wrap(snapshot)));
+        });
+    }
+
+    /** Begins the next step that is due, unless one is running. */
+    public void work() {
+        for (int asked = 0; asked < duties.size() && !busy && !ended; asked++) {
+            Duty duty = duties.get(next);
+            next = (next + 1) % duties.size();
+            Failure failure = failures.get(duty);
+            if (failure == null || failure.retryMs() <= ports.clock().monotonicMs()) {
+                begin(duty);
+            }
+        }
+    }
+
+    private void begin(Duty duty) {
+        CompletableFuture<?> step;
+        try {
+            step = duty.step();
+        } catch (ApiException e) {
+            step = CompletableFuture.failedFuture(e);
+        }
+        if (step == null) {
+            failures.remove(duty);
+            return;
+        }
+        busy = true;
+        var unused = step.whenComplete((result, error) -> loop().execute(() -> {
+            busy = false;
+            if (error == null) {
+                failures.remove(duty);
+            } else if (!ended) {
+                onFailure(duty, error);
+            }
+            work();
+        }));
+    }
+
+    private void onFailure(Duty duty, Throwable error) {
+        Throwable cause = error;
+        while ((cause instanceof CompletionException || cause instanceof UncheckedIOException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof RuntimeException defect && !(cause instanceof ApiException)) {
+            loop().onContained(duty.name() + " " + partition.id(), defect);
+        }
+        Failure last = failures.get(duty);
+        int count = last == null ? 1 : last.count() + 1;
+        String reason = String.valueOf(cause.getMessage());
+        if (last == null) {
+            LOG.warn("{}: {} has failed, and is tried again: {}", partition.id(), duty.name(), reason);
+        }
+        RemoteConfig config = ports.config().get();
+        long delayMs = new Backoff(config.retryMs(), config.maxRetryMs(), ports.random()).delayMs(count);
+        long sinceMs = last == null ? ports.clock().wallMs() : last.sinceMs();
+        failures.put(
+                duty,
+                new Failure(duty.name(), reason, count, sinceMs, ports.clock().monotonicMs() + delayMs));
+        loop().schedule(delayMs, this::work);
+    }
+
+    void onChange() {
+        duties.forEach(Duty::onChange);
+        loop().execute(this::work);
+    }
+
+    void end() {
+        ended = true;
+        duties.forEach(Duty::onChange);
+    }
+}
