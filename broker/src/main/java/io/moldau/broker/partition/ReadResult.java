@@ -80,6 +80,12 @@ public record ReadResult(
                 ErrorCode.OFFSET_OUT_OF_RANGE, highWatermark, logStartOffset, null, NO_BROKER, false, Throttle.NONE);
     }
 
+    /** Tells a follower that only the bucket has its offset (KIP-405). */
+    static ReadResult movedToBucket(long highWatermark, long logStartOffset) {
+        ErrorCode error = ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE;
+        return empty(error, highWatermark, logStartOffset, null, NO_BROKER, false, Throttle.NONE);
+    }
+
     /** A redirection to a closer replica (KIP-392). */
     static ReadResult redirect(long highWatermark, long logStartOffset, int preferredReplica) {
         return empty(ErrorCode.NONE, highWatermark, logStartOffset, null, preferredReplica, false, Throttle.NONE);

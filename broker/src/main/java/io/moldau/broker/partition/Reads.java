@@ -90,6 +90,7 @@ public final class Reads {
 
     /**
      * Checks that the reader's position is in this log: its epochs match those of the log, and the log has its offset.
+     * A follower's offset has to be in the segments.
      *
      * @return the answer to a reader whose position is not in this log, or null
      * @throws ApiException OFFSET_OUT_OF_RANGE if the reader's epoch cannot be compared
@@ -101,6 +102,9 @@ public final class Reads {
         }
         if (request.offset() < log.logStartOffset() || request.offset() > log.endOffset()) {
             return ReadResult.outOfRange(log.highWatermark(), log.logStartOffset());
+        }
+        if (request.reader() instanceof Reader.Replica && request.offset() < log.localStartOffset()) {
+            return ReadResult.movedToBucket(log.highWatermark(), log.logStartOffset());
         }
         return null;
     }
