@@ -2,7 +2,9 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.log.EpochEnd;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteLog;
 import io.moldau.broker.partition.ReadResult.DivergingEpoch;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -12,6 +14,8 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.wire.Uuid;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,9 @@ public final class FollowerLog {
 
     /** Whether a reassignment adds this replica. */
     private boolean isAdded;
+
+    /** Whether the controller had this replica in the ISR when it began to follow. */
+    private boolean wasInSync;
 
     /** From the leader's last response. */
     private long leaderHighWatermark;
@@ -107,6 +114,7 @@ public final class FollowerLog {
     void prepare(PartitionState assigned) {
         followedEpoch = assigned.leaderEpoch();
         isAdded = assigned.adding().contains(ports.brokerId());
+        wasInSync = assigned.isr().contains(ports.brokerId());
         if (log.epochs().latestEpoch() < 0) {
             truncateToHighWatermark();
         }
@@ -222,6 +230,58 @@ public final class FollowerLog {
     /** Removes all records and continues at {@code offset}, the start of the leader's log. */
     public void restartAt(long offset) {
         truncate(Proof.againstRestart(log), () -> log.truncateFullyAndStartAt(offset, nowMs()));
+    }
+
+    /**
+     * Whether the replica should skip what the bucket has, although the leader may still have it. One that is in sync
+     * must not: producers would wait for the store.
+     */
+    public boolean prefersTail() {
+        return !wasInSync
+                && log.sizeInBytes() == 0
+                && TopicTiering.of(log.config()).enabled();
+    }
+
+    /**
+     * Removes all records and continues where the bucket ends, if that is beyond this log's end.
+     *
+     * @param leaderStart the leader's log start offset, or −1
+     * @param stillWanted asked before the log changes
+     * @return whether the log has restarted, on the loop; fails if the bucket cannot be read
+     */
+    public CompletableFuture<Boolean> restartAtTail(long leaderStart, BooleanSupplier stillWanted) {
+        RemoteLog remote = log.tier().remote();
+        if (remote == null) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+                    "the leader has these records in a bucket, and this broker has none"));
+        }
+        return remote.tail().thenCompose(tail -> {
+            if (tail == null
+                    || !stillWanted.getAsBoolean()
+                    || tail.endOffset() <= Math.max(log.endOffset(), leaderStart)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            return restartAt(tail, Math.max(leaderStart, tail.startOffset()), stillWanted);
+        });
+    }
+
+    private CompletableFuture<Boolean> restartAt(RemoteLog.Tail tail, long start, BooleanSupplier stillWanted) {
+        String objection = Proof.againstRestart(log);
+        if (objection != null) {
+            onDiverged.accept(objection);
+            return CompletableFuture.completedFuture(false);
+        }
+        return log.tier()
+                .restartAt(tail, start, log.config().segments(), stillWanted)
+                .thenApply(restarted -> {
+                    if (restarted) {
+                        uncomparedEnd = 0;
+                        LOG.info("{}: begins where the bucket ends", ports.position(log, followedEpoch));
+                        onVisible.run();
+                    }
+                    return restarted;
+                });
     }
 
     private void truncate(@Nullable String objection, Runnable truncation) {

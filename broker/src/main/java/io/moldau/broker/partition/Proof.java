@@ -89,7 +89,7 @@ final class Proof {
      * @param uncomparedEnd the end of the records that the replica had at its start, until it agrees with a leader
      */
     static @Nullable String againstTruncation(Log log, long offset, long uncomparedEnd) {
-        long from = Math.max(offset, log.logStartOffset());
+        long from = Math.max(offset, log.localStartOffset());
         boolean unconfirmed = log.config().isUnconfirmed();
         if (from < log.highWatermark() && (unconfirmed || !log.config().uncleanLeaderElection())) {
             return "the leader's log does not show the acknowledged records from offset %d to %d"

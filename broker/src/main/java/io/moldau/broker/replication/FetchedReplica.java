@@ -37,6 +37,9 @@ final class FetchedReplica {
     /** Where the replica continued when it was last out of range, or −1. */
     private long lastStart = -1;
 
+    /** Where the replica last began at the end of the bucket. */
+    private long lastTail = -1;
+
     /** From the leader's last response, or −1. */
     private long leaderHighWatermark = -1;
 
@@ -86,6 +89,13 @@ final class FetchedReplica {
         long start = endOffset();
         boolean isNew = start != lastStart;
         lastStart = start;
+        return isNew;
+    }
+
+    /** Whether the replica, which has just begun at the end of the bucket, has not begun there before. */
+    boolean isNewTail() {
+        boolean isNew = endOffset() != lastTail;
+        lastTail = endOffset();
         return isNew;
     }
 

@@ -66,6 +66,7 @@ final class ReplicaFetcher {
     private final OutOfRangeReplicas outOfRange = new OutOfRangeReplicas();
     private final BackedOffReplicas backedOff;
     private final ThrottledFetches throttled;
+    private final TailStarts tails;
     private final Backoff backoff;
     private final Map<TopicPartition, FetchedReplica> replicas = new HashMap<>();
 
@@ -88,6 +89,7 @@ final class ReplicaFetcher {
         this.session = new ReplicaFetchSession(ports);
         this.backedOff = new BackedOffReplicas(leader, ports, loop, this::retry);
         this.throttled = new ThrottledFetches(ports, loop, session, this::sendNext);
+        this.tails = new TailStarts(loop, this::awaitTruncation, this::fail);
         this.backoff = new Backoff(FIRST_BACKOFF_MS, ports.config().fetchBackoffMs(), ports.random());
         this.connection = new ReconnectingChannel(
                 "broker " + leader,
@@ -116,7 +118,11 @@ final class ReplicaFetcher {
     void follow(FollowerLog log, int leaderEpoch) {
         FetchedReplica replica = new FetchedReplica(log, leaderEpoch);
         replicas.put(replica.partition(), replica);
-        addToSession(replica);
+        if (log.prefersTail()) {
+            tails.prefer(replica);
+        } else {
+            addToSession(replica);
+        }
     }
 
     private void addToSession(FetchedReplica replica) {
@@ -135,6 +141,7 @@ final class ReplicaFetcher {
             outOfRange.remove(replica);
             backedOff.remove(replica);
             throttled.remove(replica);
+            tails.remove(replica);
         }
     }
 
@@ -226,6 +233,9 @@ final class ReplicaFetcher {
             LOG.info("{}: offset {} is out of range at the leader", replica, replica.endOffset());
             session.remove(replica);
             outOfRange.add(replica);
+        } else if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+            session.remove(replica);
+            tails.require(replica, data.logStartOffset());
         } else if (error != ErrorCode.NONE) {
             fail(replica, error, error.message());
         } else {
