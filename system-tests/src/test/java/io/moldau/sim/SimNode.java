@@ -7,6 +7,7 @@ import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.runtime.Alarms;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.security.system.SystemSecurity;
@@ -295,7 +296,9 @@ public final class SimNode {
                 List.of(bootId),
                 new Alarms(),
                 authorizer == null ? Plugins.NONE : authorizer.in(started),
-                null);
+                Boolean.parseBoolean(settings.get(RemoteConfig.ENABLE))
+                        ? world.bucket().in(started)
+                        : null);
         alarms = ports.alarms();
         var unused = Broker.start(config, ports, broker -> {}).whenComplete((ready, error) -> {
             if (error == null) {

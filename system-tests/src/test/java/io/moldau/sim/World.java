@@ -8,6 +8,7 @@ import io.moldau.chaos.history.Value;
 import io.moldau.consumer.ConsumerRecord;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.check.AcknowledgedRecords;
 import io.moldau.sim.check.CommittedTransactions;
 import io.moldau.sim.check.Invariants;
@@ -66,6 +67,8 @@ public final class World {
     /** Partitions of {@code __consumer_offsets}. */
     public static final int OFFSET_PARTITIONS = 2;
 
+    private static final long CREATION_LIMIT_MS = 60_000;
+
     private final long seed;
     private final Timeline timeline;
     private final SimNetwork network;
@@ -85,6 +88,7 @@ public final class World {
     private final DiskMistakes diskMistakes = new DiskMistakes(this);
     private final LogSwitches switches = new LogSwitches(this);
     private @Nullable SimOperator operator;
+    private @Nullable SimObjectStore bucket;
     private @Nullable SimAuthorizer authorizer;
     private BiFunction<String, Integer, String> bootIds = (machine, boots) -> "boot-" + machine + "-" + boots;
 
@@ -214,6 +218,33 @@ public final class World {
             brokers.put(id, node);
             node.start();
         }
+    }
+
+    /** Adds and starts brokers that have the {@link #bucket}, and look for tiered work ten times a second. */
+    public void addTieredBrokers(int count, Map<String, String> settings) {
+        Map<String, String> all = new TreeMap<>(TieredTopic.BROKERS);
+        all.putAll(settings);
+        addBrokers(count, all);
+    }
+
+    /**
+     * Creates a tiered topic that keeps its records for ever, and on the disks only until they are uploaded.
+     *
+     * @param settings replace those
+     */
+    public void createTieredTopic(String topic, int partitions, Map<String, String> settings) {
+        Map<String, String> all = new TreeMap<>(TieredTopic.SETTINGS);
+        all.putAll(settings);
+        operator().createTopic(topic, partitions, all);
+        runUntil(operator()::isDone, CREATION_LIMIT_MS, operator());
+    }
+
+    /** The bucket of the brokers that enable tiered storage. It exists from the first call on. */
+    public SimObjectStore bucket() {
+        if (bucket == null) {
+            bucket = new SimObjectStore(timeline);
+        }
+        return bucket;
     }
 
     /** Gives the brokers a plug-in, from their next start on. */

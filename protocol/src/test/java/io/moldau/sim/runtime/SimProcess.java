@@ -97,6 +97,11 @@ public final class SimProcess {
         return pace;
     }
 
+    /** Runs an action in the process after a delay, on none of its loops. */
+    public void inBackground(long delayNs, Runnable action) {
+        inBackground(delayNs, null, action);
+    }
+
     /** Runs an action in the process, but on none of its loops. */
     void inBackground(long delayNs, @Nullable SimLoop loop, Runnable action) {
         timeline.add(delayNs, this, loop, action);
