@@ -165,6 +165,7 @@ final class CoreRules {
                         in("protocol.security.system"),
                         in("protocol.transport.netty"),
                         in("broker.log.file"),
+                        in("broker.tier.store"),
                         in("broker.inspect.query.h2"),
                         in("controller.store.zookeeper"))))
                 .as("are in the core");

@@ -10,12 +10,15 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.file.BootId;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.plugin.Plugins;
+import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.HostPort;
 import io.moldau.config.QueryConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.config.SslConfig;
+import io.moldau.config.StoreConfig;
 import io.moldau.config.ZooKeeperConfig;
 import io.moldau.controller.store.raft.microraft.MicroRaftConsensus;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
@@ -85,6 +88,7 @@ final class LocalBroker implements RunningBroker {
     private final @Nullable ZkAddress address;
     private final @Nullable EmbeddedZooKeeper zooKeeper;
     private final @Nullable BrokerHttp http;
+    private final @Nullable ObjectStore bucket;
     private final JmxMetrics metrics;
     private final Plugins plugins;
     private final Reporting reporting;
@@ -96,6 +100,7 @@ final class LocalBroker implements RunningBroker {
             @Nullable ZkAddress address,
             @Nullable EmbeddedZooKeeper zooKeeper,
             @Nullable BrokerHttp http,
+            @Nullable ObjectStore bucket,
             Plugins plugins) {
         this.broker = broker;
         this.plugins = plugins;
@@ -106,27 +111,39 @@ final class LocalBroker implements RunningBroker {
         this.address = address;
         this.zooKeeper = zooKeeper;
         this.http = http;
+        this.bucket = bucket;
     }
 
     /** Starts a broker and, when none is configured, a ZooKeeper in its first log directory. */
     static LocalBroker start(BrokerConfig config) throws IOException {
         Plugins plugins = LazyPlugins.ofProcess();
         BrokerHttp http = null;
+        ObjectStore bucket = null;
         try {
+            bucket = openBucket(config);
             plugins.prepare(config);
             if (hasTls(config)) {
                 CipherWarmUp.start();
             }
             http = BrokerHttp.open(config);
-            return start(config, http, plugins);
+            return start(config, http, bucket, plugins);
         } catch (IOException | RuntimeException e) {
             plugins.close();
             close(http);
+            close(bucket);
             throw e;
         }
     }
 
-    private static LocalBroker start(BrokerConfig config, @Nullable BrokerHttp http, Plugins plugins)
+    private static @Nullable ObjectStore openBucket(BrokerConfig config) {
+        Path logs = Path.of(config.storage().directories().get(0));
+        return config.settings().getBoolean(RemoteConfig.ENABLE)
+                ? ObjectStores.open(StoreConfig.of(config.settings()), logs)
+                : null;
+    }
+
+    private static LocalBroker start(
+            BrokerConfig config, @Nullable BrokerHttp http, @Nullable ObjectStore bucket, Plugins plugins)
             throws IOException {
         EmbeddedZooKeeper zooKeeper =
                 config.usesZooKeeper() && config.zooKeeper().embedded() ? startZooKeeper(config) : null;
@@ -148,7 +165,7 @@ final class LocalBroker implements RunningBroker {
         NettyLoops loops = new NettyLoops(networkLoops(config), 1, NettyLoops.Placement.SHARED, END_PROCESS);
         try {
             ZkAddress address = zooKeeper == null ? configuredAddress(config.zooKeeper()) : zooKeeper.address();
-            Broker broker = Broker.start(config, ports(config, loops, address, alarms, plugins), created -> {
+            Broker broker = Broker.start(config, ports(config, loops, address, alarms, plugins, bucket), created -> {
                         if (http != null) {
                             http.watch(created);
                         }
@@ -157,7 +174,7 @@ final class LocalBroker implements RunningBroker {
             if (http != null) {
                 http.onStarted(broker);
             }
-            return new LocalBroker(broker, config, loops, address, zooKeeper, http, plugins);
+            return new LocalBroker(broker, config, loops, address, zooKeeper, http, bucket, plugins);
         } catch (IOException | RuntimeException e) {
             loops.close();
             close(zooKeeper);
@@ -170,7 +187,12 @@ final class LocalBroker implements RunningBroker {
     }
 
     private static BrokerPorts ports(
-            BrokerConfig config, NettyLoops loops, @Nullable ZkAddress address, Alarms alarms, Plugins plugins)
+            BrokerConfig config,
+            NettyLoops loops,
+            @Nullable ZkAddress address,
+            Alarms alarms,
+            Plugins plugins,
+            @Nullable ObjectStore bucket)
             throws IOException {
         List<Disk> disks = new ArrayList<>();
         for (String directory : config.storage().directories()) {
@@ -211,7 +233,7 @@ final class LocalBroker implements RunningBroker {
                 Holds.of(config, bootId),
                 alarms,
                 plugins,
-                null);
+                bucket);
     }
 
     private static EmbeddedZooKeeper startZooKeeper(BrokerConfig config) throws IOException {
@@ -336,6 +358,7 @@ final class LocalBroker implements RunningBroker {
         }
         plugins.close();
         metrics.close();
+        close(bucket);
         loops.close();
         close(zooKeeper);
         close(http);
@@ -344,6 +367,12 @@ final class LocalBroker implements RunningBroker {
     private static void close(@Nullable EmbeddedZooKeeper zooKeeper) {
         if (zooKeeper != null) {
             zooKeeper.close();
+        }
+    }
+
+    private static void close(@Nullable ObjectStore bucket) {
+        if (bucket != null) {
+            bucket.close();
         }
     }
 

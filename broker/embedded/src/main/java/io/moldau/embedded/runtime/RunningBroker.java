@@ -5,7 +5,12 @@ import io.moldau.broker.BrokerPorts;
 import io.moldau.broker.api.cluster.LogLevels;
 import io.moldau.broker.inspect.query.SqlEngine;
 import io.moldau.broker.log.file.FileDisk;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.store.DirectoryStore;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.ConfigException;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.StoreConfig;
 import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.raft.SharedTree;
 import io.moldau.protocol.runtime.Alarms;
@@ -41,6 +46,7 @@ final class RunningBroker {
     private final NettyLoops loops;
     private final MetadataStore store;
     private final FileDisk disk;
+    private final @Nullable ObjectStore bucket;
     private final ClosingSecurity security = new ClosingSecurity();
     private final Consumer<Throwable> onFailure;
     private final CompletableFuture<Broker> started;
@@ -53,6 +59,7 @@ final class RunningBroker {
      */
     RunningBroker(BrokerConfig config, SharedTree tree, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
+        this.bucket = openBucket(config);
         this.loops = new NettyLoops(1, 1, NettyLoops.Placement.SHARED, (where, cause) -> fail(cause));
         this.store = tree.connect(loops.controller());
         this.disk = FileDisk.scratch(Path.of(config.storage().directories().get(0)));
@@ -84,8 +91,20 @@ final class RunningBroker {
                 List.of("broker " + config.brokerId()),
                 new Alarms(),
                 new NoPlugins(loops.background()),
-                null);
+                bucket);
         this.started = Broker.startWithoutMetrics(config, ports);
+    }
+
+    private static @Nullable ObjectStore openBucket(BrokerConfig config) {
+        if (!config.settings().getBoolean(RemoteConfig.ENABLE)) {
+            return null;
+        }
+        StoreConfig bucket = StoreConfig.of(config.settings());
+        if (bucket.s3() != null) {
+            throw new ConfigException(
+                    RemoteConfig.URL + "=" + bucket.url() + ": an embedded broker takes only file:///directory");
+        }
+        return new DirectoryStore(bucket, null);
     }
 
     /** While its loops end, a broker's work fails in ways that a process never sees. */
@@ -107,6 +126,9 @@ final class RunningBroker {
             // The sockets first: a broker without its session must not answer.
             loops.networkGroup().close();
             store.close();
+            if (bucket != null) {
+                bucket.close();
+            }
             loops.close();
             security.close();
             disk.abandon();

@@ -1,0 +1,184 @@
+package io.moldau.broker.tier.store;
+
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads for one kind of a store's requests. A request fails if it makes no progress for a time; one that waits for
+ * a thread fails if none of the lane does. An idle lane has no threads. Safe from any thread.
+ */
+public final class Lane implements AutoCloseable {
+    private static final int IDLE_SECONDS = 60;
+
+    /** The blocking work of a request. */
+    @FunctionalInterface
+    public interface Work<T extends @Nullable Object> {
+        T run(Request request) throws IOException;
+    }
+
+    /** Work without a result. */
+    @FunctionalInterface
+    public interface Action {
+        void run(Request request) throws IOException;
+    }
+
+    private final String store;
+    private final long timeoutMs;
+    private final ThreadPoolExecutor threads;
+    private final ScheduledThreadPoolExecutor timer;
+    private final Set<Call<?>> open = ConcurrentHashMap.newKeySet();
+    private volatile long laneProgressNs = System.nanoTime();
+
+    /** A lane whose threads are called {@code name}, and whose errors name {@code store}. */
+    public Lane(String store, String name, int size, long timeoutMs) {
+        this.store = store;
+        this.timeoutMs = timeoutMs;
+        this.threads = new ThreadPoolExecutor(
+                size, size, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+        threads.allowCoreThreadTimeOut(true);
+        this.timer = new ScheduledThreadPoolExecutor(1, daemons(name + "-deadline"));
+        timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Makes threads that do not keep the process alive. */
+    public static ThreadFactory daemons(String name) {
+        AtomicInteger count = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, "moldau-" + name + "-" + count.getAndIncrement());
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /**
+     * Queues a request. Its future fails with an {@link IOException} only.
+     *
+     * @param what completes "cannot" in an error
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> call(String what, Work<T> work) {
+        Call<T> call = new Call<>(what, work);
+        open.add(call);
+        try {
+            call.watch();
+            threads.execute(call);
+        } catch (RejectedExecutionException e) {
+            call.fail(new IOException("the store is closed"));
+        }
+        return call.result;
+    }
+
+    /** Queues a request without a result, as {@link #call} does. */
+    public CompletableFuture<Void> run(String what, Action action) {
+        return this.<@Nullable Void>call(what, request -> {
+            action.run(request);
+            return null;
+        });
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+        timer.shutdownNow();
+        open.forEach(call -> call.fail(new IOException("the store is closed")));
+    }
+
+    private final class Call<T extends @Nullable Object> implements Runnable {
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final Request request = new Request(this::progressed);
+        private final String what;
+        private final Work<T> work;
+        private volatile long progressNs = System.nanoTime();
+        private volatile boolean running;
+        private volatile @Nullable Future<?> deadline;
+
+        Call(String what, Work<T> work) {
+            this.what = what;
+            this.work = work;
+        }
+
+        @Override
+        public void run() {
+            progressNs = System.nanoTime();
+            running = true;
+            try {
+                request.requireOpen();
+                T value = work.run(request);
+                if (end()) {
+                    progressed();
+                    result.complete(value);
+                }
+            } catch (UncheckedIOException e) {
+                fail(Objects.requireNonNull(e.getCause()));
+            } catch (IOException | RuntimeException | Error e) {
+                fail(e);
+            }
+        }
+
+        private void progressed() {
+            long nowNs = System.nanoTime();
+            progressNs = nowNs;
+            laneProgressNs = nowNs;
+        }
+
+        void watch() {
+            long nowNs = System.nanoTime();
+            long stillNs = running ? nowNs - progressNs : Math.min(nowNs - progressNs, nowNs - laneProgressNs);
+            long leftMs = timeoutMs - TimeUnit.NANOSECONDS.toMillis(stillNs);
+            if (leftMs <= 0) {
+                fail(new IOException("no progress for " + timeoutMs + " ms"));
+            } else if (!result.isDone()) {
+                deadline = timer.schedule(this::watch, leftMs, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        void fail(Throwable cause) {
+            if (end()) {
+                String message = "cannot " + what + " in " + store + ": " + reason(cause);
+                IOException failure = cause instanceof FileNotFoundException
+                        ? new FileNotFoundException(message)
+                        : cause instanceof EOFException ? new EOFException(message) : new IOException(message);
+                failure.initCause(cause);
+                result.completeExceptionally(failure);
+            }
+        }
+
+        private boolean end() {
+            Future<?> due = deadline;
+            if (due != null) {
+                due.cancel(false);
+            }
+            open.remove(this);
+            return request.end();
+        }
+    }
+
+    /** The message of these two is only a path. */
+    private static String reason(Throwable cause) {
+        if (cause instanceof AccessDeniedException) {
+            return "permission denied for " + cause.getMessage();
+        }
+        if (cause instanceof NoSuchFileException) {
+            return cause.getMessage() + " is gone";
+        }
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    }
+}

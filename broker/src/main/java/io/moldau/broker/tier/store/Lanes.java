@@ -1,0 +1,24 @@
+package io.moldau.broker.tier.store;
+
+import io.moldau.config.StoreConfig;
+
+/** The threads of a store, apart by the kind of request so that none waits behind another kind. */
+public record Lanes(Lane small, Lane downloads, Lane uploads) implements AutoCloseable {
+    /** The threads for everything but transfers of files. */
+    public static final int SMALL_THREADS = 16;
+
+    public static Lanes of(StoreConfig config) {
+        String url = config.url();
+        return new Lanes(
+                new Lane(url, "bucket", SMALL_THREADS, config.timeoutMs()),
+                new Lane(url, "download", config.downloads(), config.timeoutMs()),
+                new Lane(url, "upload", config.uploads(), config.timeoutMs()));
+    }
+
+    @Override
+    public void close() {
+        small.close();
+        downloads.close();
+        uploads.close();
+    }
+}
