@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.RequestDispatcher;
+import io.moldau.broker.api.cluster.TieringRules;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.inspect.snapshot.Snapshots;
@@ -20,8 +21,10 @@ import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.broker.telemetry.ClientMetrics;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.config.RemoteConfig;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
+import io.moldau.controller.store.BrokerAbilities;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.controller.store.VerifiedStore;
@@ -81,7 +84,10 @@ public final class Broker {
         this.replication = new ReplicationGraph(context, security.listeners().interBroker());
         Partitions partitions = replication.partitions();
         this.logs = new LogGraph(context, feed, store, partitions);
-        this.control = new ControlPlane(context, partitions, logs.replicas(), storeMetrics);
+        this.features = FeatureLevels.follow(
+                ports.store(), context.metadata(), context.configs().broker(), ports.bucket() != null);
+        this.control = new ControlPlane(
+                context, partitions, logs.replicas(), storeMetrics, TieringRules.of(features, ports.bucket() != null));
         replication.reportTo(control);
         this.listeners = new LiveListeners(
                 security.listeners(),
@@ -94,8 +100,7 @@ public final class Broker {
                         context.loop(),
                         ports.alarms()));
         this.relations = new RelationGraph(context);
-        this.features = FeatureLevels.follow(
-                ports.store(), context.metadata(), context.configs().broker());
+
         TransactionGraph transactions = new TransactionGraph(context, partitions, control, features);
         GroupGraph groups = new GroupGraph(context, partitions, transactions, control.creation(), features);
         // The catalog lists the relations in this order.
@@ -293,7 +298,12 @@ public final class Broker {
                         ports.jmxPort(),
                         ports.clock().wallMs(),
                         lostWrites)
-                .withHangTimeout(config.hangTimeoutMs());
+                .withHangTimeout(config.hangTimeoutMs())
+                .withBucket(
+                        ports.bucket() == null
+                                ? ""
+                                : BrokerAbilities.tokenOf(
+                                        RemoteConfig.of(config.settings()).url()));
         Registration registration = new Registration(id(), ports, membership, metadata);
         CompletableFuture<Void> registered =
                 registration.begin(node, config.sessionTimeoutMs(), control, logs.store()::clearLostWrites);

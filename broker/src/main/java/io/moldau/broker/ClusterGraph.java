@@ -70,7 +70,8 @@ record ClusterGraph(
                 metadata,
                 new SecurityChanges(listeners, open, ports.random(), ports.background(), broker.loop()),
                 named,
-                new PluginChanges(ports.plugins(), broker.loop()));
+                new PluginChanges(ports.plugins(), broker.loop()),
+                control.tiering());
         ConfigPolicy policy = new ConfigPolicy(
                 ports.plugins().find(AlterConfigPolicyPort.class),
                 broker.config().settings().getBoolean("alter.config.policy.kraft.compatibility.enable"));

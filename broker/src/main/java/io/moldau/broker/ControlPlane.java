@@ -10,6 +10,7 @@ import io.moldau.broker.api.cluster.DeleteTopicsHandler;
 import io.moldau.broker.api.cluster.DescribeElectionHandler;
 import io.moldau.broker.api.cluster.ElectLeadersHandler;
 import io.moldau.broker.api.cluster.ListPartitionReassignmentsHandler;
+import io.moldau.broker.api.cluster.TieringRules;
 import io.moldau.broker.api.cluster.TopicPolicy;
 import io.moldau.broker.api.cluster.TopicWriter;
 import io.moldau.broker.api.control.AllocateProducerIdsHandler;
@@ -82,6 +83,7 @@ final class ControlPlane implements Part {
     private final BrokerContext broker;
     private final StoreMetrics storeMetrics;
     private final Partitions partitions;
+    private final TieringRules tiering;
     private final ControllerRequests controllerRequests;
     private final NetworkChannel otherBrokers;
     private final Optional<HangWatch> hangs;
@@ -95,7 +97,13 @@ final class ControlPlane implements Part {
     private final AllocateProducerIdsHandler allocateProducerIds;
     private final ControlledShutdownHandler controlledShutdown;
 
-    ControlPlane(BrokerContext broker, Partitions partitions, Replicas replicas, StoreMetrics storeMetrics) {
+    ControlPlane(
+            BrokerContext broker,
+            Partitions partitions,
+            Replicas replicas,
+            StoreMetrics storeMetrics,
+            TieringRules tiering) {
+        this.tiering = tiering;
         int id = broker.id();
         BrokerConfig config = broker.config();
         BrokerPorts ports = broker.ports();
@@ -221,7 +229,7 @@ final class ControlPlane implements Part {
     public List<ApiHandler<?>> handlers() {
         MetadataCache metadata = broker.metadata();
         ApiHandler<?> createTopics =
-                new CreateTopicsHandler(controller, broker.configs().broker(), metadata, topicPolicy);
+                new CreateTopicsHandler(controller, broker.configs().broker(), metadata, topicPolicy, tiering);
         return List.of(
                 new LeaderAndIsrHandler(controllerRequests),
                 new UpdateMetadataHandler(controllerRequests),
@@ -288,5 +296,9 @@ final class ControlPlane implements Part {
                         InternalTopics.OFFSETS, config.offsets().maxReplicationFactor(),
                         InternalTopics.TRANSACTIONS, config.transactions().maxReplicationFactor())
                 : Map.of();
+    }
+
+    TieringRules tiering() {
+        return tiering;
     }
 }

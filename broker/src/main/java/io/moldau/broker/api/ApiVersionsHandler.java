@@ -117,7 +117,7 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequest> {
                 .finalizedFeaturesEpoch(isOlder ? Math.min(now.epoch(), MAX_EPOCH_FOR_OLDER) : now.epoch());
         if (now.epoch() >= 0) {
             short lowest = (short) (isOlder ? 1 : 0);
-            response.supportedFeatures(Feature.all().stream()
+            response.supportedFeatures(Feature.supported(now.hasBucket()).stream()
                     .map(feature -> new SupportedFeatureKey(feature.name(), lowest, (short) feature.highest()))
                     .toList());
             response.finalizedFeatures(Feature.all().stream()

@@ -2,6 +2,7 @@ package io.moldau.broker.metadata;
 
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Feature;
+import io.moldau.config.RemoteConfig;
 import io.moldau.controller.store.BrokerAbilities;
 import io.moldau.controller.store.FeatureNode;
 import io.moldau.controller.store.MalformedNodeException;
@@ -9,13 +10,18 @@ import io.moldau.controller.store.MetadataStore;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.StoredNode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +37,7 @@ public final class FeatureLevels {
     private final MetadataStore store;
     private final Supplier<MetadataImage> image;
     private final Supplier<BrokerConfig> config;
+    private final boolean hasBucket;
 
     /** The brokers whose registrations are watched; the watches end with the ZooKeeper session. */
     private final Set<Integer> watched = new HashSet<>();
@@ -47,7 +54,9 @@ public final class FeatureLevels {
     private volatile FinalizedFeatures inForce = FinalizedFeatures.UNKNOWN;
     private volatile boolean mayHaveProducersOfVersion2;
 
-    private FeatureLevels(MetadataStore store, Supplier<MetadataImage> image, Supplier<BrokerConfig> config) {
+    private FeatureLevels(
+            MetadataStore store, Supplier<MetadataImage> image, Supplier<BrokerConfig> config, boolean hasBucket) {
+        this.hasBucket = hasBucket;
         this.store = store;
         this.image = image;
         this.config = config;
@@ -55,7 +64,13 @@ public final class FeatureLevels {
 
     /** Follows the live brokers and the settings; on the controller loop, at startup. */
     public static FeatureLevels follow(MetadataStore store, MetadataCache metadata, CurrentBrokerConfig config) {
-        FeatureLevels levels = new FeatureLevels(store, metadata::image, config);
+        return follow(store, metadata, config, false);
+    }
+
+    /** The same for a broker that may have a bucket. */
+    public static FeatureLevels follow(
+            MetadataStore store, MetadataCache metadata, CurrentBrokerConfig config, boolean hasBucket) {
+        FeatureLevels levels = new FeatureLevels(store, metadata::image, config, hasBucket);
         metadata.listen(levels::onImage);
         config.listen(changed -> levels.update());
         levels.onImage(metadata.image());
@@ -148,7 +163,7 @@ public final class FeatureLevels {
                 && brokers.keySet().containsAll(image.get().brokers().keySet());
         Map<Feature, Integer> levels = new HashMap<>();
         for (Feature feature : Feature.all()) {
-            int level = allowed(feature);
+            int level = feature.equals(Feature.REMOTE) && brokersByBucket().size() > 1 ? 0 : allowed(feature);
             for (BrokerAbilities broker : brokers.values()) {
                 level = Math.min(level, broker.highest(feature));
             }
@@ -167,6 +182,7 @@ public final class FeatureLevels {
         }
         FinalizedFeatures before = inForce;
         inForce = FinalizedFeatures.of(levels)
+                .withBucket(hasBucket)
                 .offeringKafka4((knowsAll || inForce.offersKafka4())
                         && brokers.values().stream().allMatch(BrokerAbilities::servesKafka4));
         if (!inForce.equals(before)) {
@@ -203,6 +219,33 @@ public final class FeatureLevels {
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
+    }
+
+    /** Why tiered storage cannot be in force at any stored level, with the remedy; empty if it can. */
+    public Optional<String> obstacleToTiering() {
+        String settings = RemoteConfig.ENABLE + "=true and the same " + RemoteConfig.URL;
+        List<Integer> without = lacking(Feature.REMOTE, 1);
+        if (!hasBucket) {
+            return Optional.of("tiered storage is off on this broker; start every broker with " + settings);
+        } else if (!without.isEmpty()) {
+            return Optional.of("brokers " + without
+                    + " have no bucket, or are Kafka or an older Moldau; start every broker with this release, "
+                    + settings);
+        }
+        Collection<List<Integer>> groups = brokersByBucket();
+        return groups.size() > 1
+                ? Optional.of("the brokers have different buckets, "
+                        + groups.stream().map(List::toString).collect(Collectors.joining(" one and "))
+                        + " another; give all the same " + RemoteConfig.URL)
+                : Optional.empty();
+    }
+
+    private Collection<List<Integer>> brokersByBucket() {
+        Map<String, List<Integer>> groups = new LinkedHashMap<>();
+        new TreeMap<>(brokers)
+                .forEach((id, broker) -> groups.computeIfAbsent(broker.bucket(), any -> new ArrayList<>())
+                        .add(id));
+        return groups.values();
     }
 
     /**

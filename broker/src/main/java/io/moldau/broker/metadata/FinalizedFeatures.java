@@ -14,8 +14,9 @@ import java.util.Map;
  * @param epoch orders the values, even across brokers; −1 while nothing is known
  * @param levels a feature that is missing has level 0
  * @param offersKafka4 whether every live broker serves the APIs and versions of Kafka 4.4, so that they are offered
+ * @param hasBucket whether this broker supports tiered storage
  */
-public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels, boolean offersKafka4) {
+public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels, boolean offersKafka4, boolean hasBucket) {
 
     /**
      * The transaction version in which the end of a transaction raises the epoch of its producer, and partitions become
@@ -27,12 +28,17 @@ public record FinalizedFeatures(long epoch, Map<Feature, Integer> levels, boolea
 
     /** The features of a cluster that has an older broker. */
     public FinalizedFeatures(long epoch, Map<Feature, Integer> levels) {
-        this(epoch, levels, false);
+        this(epoch, levels, false, false);
     }
 
     /** These levels, with or without the APIs of Kafka 4.4. */
     public FinalizedFeatures offeringKafka4(boolean isOffered) {
-        return new FinalizedFeatures(epoch, levels, isOffered);
+        return new FinalizedFeatures(epoch, levels, isOffered, hasBucket);
+    }
+
+    /** These levels, on a broker with or without a bucket. */
+    public FinalizedFeatures withBucket(boolean isThere) {
+        return new FinalizedFeatures(epoch, levels, offersKafka4, isThere);
     }
 
     /** The features of a cluster with these levels. */

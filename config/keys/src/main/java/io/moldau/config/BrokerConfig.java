@@ -45,7 +45,12 @@ public record BrokerConfig(
         ConfigValidation validation = new ConfigValidation();
         validation.values(KeyTable.broker(), properties);
         validation.throwIfRefused();
-        Settings settings = Settings.of(KeyTable.broker(), withBothIds(withoutRuntimeKeys(properties)));
+        Settings settings =
+                Settings.of(KeyTable.broker(), withRemoteLevel(withBothIds(withoutRuntimeKeys(properties))));
+        if (RemoteConfig.of(settings).isKafkas()) {
+            validation.problem(RemoteConfig.KAFKA_PLUGIN + ": " + RemoteConfig.KAFKA_TIERED + "; "
+                    + RemoteConfig.KAFKA_TIERED_REMEDY);
+        }
         if (!settings.getList("process.roles").isEmpty()) {
             validation.problem("process.roles: Moldau has no such roles; remove the key and set zookeeper.connect or"
                     + " quorum.voters, or leave all out for an embedded ZooKeeper");
@@ -113,6 +118,15 @@ public record BrokerConfig(
             both.put("node.id", id);
         }
         return both;
+    }
+
+    /** Whoever turns tiered storage on wants its feature; a level that is stored for all brokers still overrules this. */
+    private static Map<String, String> withRemoteLevel(Map<String, String> properties) {
+        Map<String, String> all = new TreeMap<>(properties);
+        if (KeyTable.broker().get(RemoteConfig.ENABLE).findIn(properties) instanceof Boolean isOn && isOn) {
+            all.putIfAbsent(Feature.REMOTE.key(), "1");
+        }
+        return all;
     }
 
     private static Map<String, String> withoutRuntimeKeys(Map<String, String> properties) {

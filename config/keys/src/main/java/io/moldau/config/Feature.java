@@ -36,6 +36,13 @@ public record Feature(String name, int highest) {
         return ALL;
     }
 
+    /** The features that a broker of this release supports. */
+    public static List<Feature> supported(boolean hasBucket) {
+        return ALL.stream()
+                .filter(feature -> hasBucket || !feature.equals(REMOTE))
+                .toList();
+    }
+
     /** The feature of this name, if this release has it. */
     public static Optional<Feature> named(String name) {
         return ALL.stream().filter(feature -> feature.name.equals(name)).findFirst();

@@ -1,5 +1,7 @@
 package io.moldau.config;
 
+import java.util.List;
+
 /**
  * A broker's settings of tiered storage. Immutable.
  *
@@ -8,6 +10,21 @@ package io.moldau.config;
 public record RemoteConfig(Settings settings) {
     public static final String ENABLE = "remote.log.storage.system.enable";
     public static final String URL = "moldau.remote.url";
+
+    /** The topic in which Kafka lists the segments that it has tiered. */
+    public static final String KAFKA_METADATA_TOPIC = "__remote_log_metadata";
+
+    /** The plug-in through which Kafka reaches its remote storage. */
+    public static final String KAFKA_PLUGIN = "remote.log.storage.manager.class.name";
+
+    /** Why Moldau does not replace a Kafka broker that has tiered topics. */
+    public static final String KAFKA_TIERED =
+            "Moldau cannot read what Kafka has tiered, and those records would seem to be lost";
+
+    /** What to do about {@link #KAFKA_TIERED}. */
+    public static final String KAFKA_TIERED_REMEDY =
+            "while Kafka runs, copy each tiered topic to one without tiered storage and delete it; then remove the keys remote.log.* and delete the topic "
+                    + KAFKA_METADATA_TOPIC;
 
     public static RemoteConfig of(Settings settings) {
         return new RemoteConfig(settings);
@@ -35,5 +52,20 @@ public record RemoteConfig(Settings settings) {
     /** The longest wait after failures, in milliseconds. */
     public long maxRetryMs() {
         return settings.getLong("remote.log.manager.task.retry.backoff.max.ms");
+    }
+
+    /** Whether these are the settings of Kafka's own tiered storage. */
+    public boolean isKafkas() {
+        return enabled() && settings.findString(KAFKA_PLUGIN) != null;
+    }
+
+    /** One line for each default of a local limit that lies above the default for both tiers. */
+    public List<String> contradictions() {
+        return TopicTiering.localAboveTotal(settings, "log.");
+    }
+
+    /** An address without what does not tell two buckets apart. */
+    public static String plainUrl(String url) {
+        return url.strip().replaceFirst("/+$", "");
     }
 }

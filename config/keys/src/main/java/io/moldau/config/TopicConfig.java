@@ -40,8 +40,7 @@ public record TopicConfig(
     private static final String COMPRESSION = "compression.type";
     private static final String MIN_LAG = "min.compaction.lag.ms";
     private static final String MAX_LAG = "max.compaction.lag.ms";
-    private static final List<String> TIERING =
-            List.of("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable");
+
     private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
@@ -137,7 +136,11 @@ public record TopicConfig(
     public static TopicConfig ofStored(Map<String, String> overrides, BrokerConfig broker, Consumer<String> ignored) {
         Map<String, String> valid = valid(overrides, ignored);
         valid.forEach((name, value) -> withoutEffect(name, value).ifPresent(ignored));
-        return unchecked(valid, broker);
+        TopicConfig topic = unchecked(valid, broker);
+        if (topic.compaction().enabled() && TopicTiering.isOn(TopicTiering.ENABLE, valid)) {
+            ignored.accept(TopicTiering.COMPACTED);
+        }
+        return topic;
     }
 
     private static Map<String, String> valid(Map<String, String> overrides, Consumer<String> ignored) {
@@ -169,10 +172,9 @@ public record TopicConfig(
                     .orderProblem(MIN_LAG, MAX_LAG)
                     .ifPresent(found::add);
         }
-        for (String name : TIERING) {
-            if (KeyTable.topic().get(name).findIn(overrides) instanceof Boolean isOn && isOn) {
-                found.add(name + "=true: tiered storage is off on this broker, and Moldau cannot turn it on yet");
-            }
+        if (TopicTiering.isOn(TopicTiering.ENABLE, overrides)) {
+            found.addAll(TopicTiering.contradictionsIn(
+                    Settings.ofTopic(valid(overrides, ignored -> {}), broker.settings())));
         }
         return found;
     }

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerConfigTest {
 
@@ -112,20 +110,30 @@ class BrokerConfigTest {
                 .containsExactly("ssl.key.pasword is not a known key; did you mean ssl.key.password?");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "remote.log.storage.system.enable,true",
-    })
-    void refusesProtectionsThatAreNotSupported(String key, String value) {
-        assertThat(problems(key, value))
+    @Test
+    void refusesTheTieredStorageOfKafka() {
+        assertThat(problems(() ->
+                        BrokerConfig.of(Map.of(RemoteConfig.ENABLE, "true", RemoteConfig.KAFKA_PLUGIN, "a.Plugin"))))
                 .singleElement()
                 .asString()
-                .startsWith(key + "=" + value + ": Moldau ")
-                .endsWith("; remove the key to start without it");
-        String harmless = KeyTable.broker().get(key).defaultValue();
-        assertThat(BrokerConfig.of(Map.of(key, harmless == null ? "" : harmless))
+                .startsWith(RemoteConfig.KAFKA_PLUGIN + ": Moldau cannot read what Kafka has tiered");
+        assertThat(BrokerConfig.of(Map.of(RemoteConfig.KAFKA_PLUGIN, "a.Plugin"))
                         .warnings())
-                .containsExactly(key + " is accepted, but has no effect in Moldau yet");
+                .containsExactly(RemoteConfig.KAFKA_PLUGIN + " is accepted, but has no effect in Moldau yet");
+    }
+
+    @Test
+    void tieredStorageBringsItsLevelUnlessOneIsSet() {
+        Map<String, String> on = Map.of(RemoteConfig.ENABLE, "true", RemoteConfig.URL, "file:///bucket");
+        var lowered = new BrokerOverrides(Map.of(), Map.of(Feature.REMOTE.key(), "0"));
+
+        assertThat(Feature.REMOTE.allowedBy(BrokerConfig.of(Map.of()).settings()))
+                .isZero();
+        assertThat(Feature.REMOTE.allowedBy(BrokerConfig.of(on).settings())).isOne();
+        assertThat(Feature.REMOTE.allowedBy(BrokerConfig.of(on)
+                        .withOverrides(lowered, ignored -> {})
+                        .settings()))
+                .isZero();
     }
 
     @Test

@@ -110,16 +110,24 @@ class TopicConfigTest {
     }
 
     @Test
-    void aStoredOverrideWithoutEffectIsKeptAndReported() {
+    void aCompactedTopicIsNotTieredAndGivesNothingUpWhateverIsStored() {
         List<String> ignored = new ArrayList<>();
 
         TopicConfig topic = TopicConfig.ofStored(
-                Map.of("remote.storage.enable", "true", "message.downconversion.enable", "true"),
+                Map.of(
+                        "remote.storage.enable",
+                        "true",
+                        "cleanup.policy",
+                        "compact",
+                        TopicTiering.DELETE_ON_DISABLE,
+                        "true"),
                 DEFAULTS,
                 ignored::add);
 
         assertThat(topic.settings().explicit()).containsEntry("remote.storage.enable", "true");
-        assertThat(ignored).containsExactly("remote.storage.enable=true: has no effect in Moldau yet");
+        assertThat(TopicTiering.of(topic).enabled()).isFalse();
+        assertThat(TopicTiering.of(topic).deleteOnDisable()).isFalse();
+        assertThat(ignored).singleElement().asString().contains("both tiered and compacted");
     }
 
     @Test

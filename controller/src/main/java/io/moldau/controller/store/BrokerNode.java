@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     every ISR
  * @param holds tokens for what only one live process can have; empty in the registrations of Kafka and early versions
  * @param hangTimeoutMs the silence after which the broker may count as hung; 0 if it answers no challenge
+ * @param bucket the {@link BrokerAbilities#tokenOf token} of the broker's bucket; empty without one
  */
 public record BrokerNode(
         List<Endpoint> endpoints,
@@ -29,7 +30,8 @@ public record BrokerNode(
         long timestampMs,
         boolean lostWrites,
         List<String> holds,
-        int hangTimeoutMs) {
+        int hangTimeoutMs,
+        String bucket) {
 
     /** Kafka has no such field and ignores it. */
     private static final String LOST_WRITES = "moldau_lost_writes";
@@ -61,17 +63,22 @@ public record BrokerNode(
     /** The registration of a process that names nothing that it holds. */
     public BrokerNode(
             List<Endpoint> endpoints, @Nullable String rack, int jmxPort, long timestampMs, boolean lostWrites) {
-        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of(), 0);
+        this(endpoints, rack, jmxPort, timestampMs, lostWrites, List.of(), 0, "");
     }
 
     /** The same registration, of a process that holds these. */
     public BrokerNode withHolds(List<String> tokens) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens, hangTimeoutMs);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, tokens, hangTimeoutMs, bucket);
     }
 
     /** The same registration, of a broker that may count as hung after this silence. */
     public BrokerNode withHangTimeout(int timeoutMs) {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, timeoutMs);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, timeoutMs, bucket);
+    }
+
+    /** The same registration, of a broker whose bucket has this token. */
+    public BrokerNode withBucket(String token) {
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, token);
     }
 
     /** The registration of a broker that lost no writes. */
@@ -81,12 +88,12 @@ public record BrokerNode(
 
     /** The same registration with other advertised listeners. */
     public BrokerNode withEndpoints(List<Endpoint> advertised) {
-        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs);
+        return new BrokerNode(advertised, rack, jmxPort, timestampMs, lostWrites, holds, hangTimeoutMs, bucket);
     }
 
     /** The same registration without lost writes. */
     public BrokerNode withoutLostWrites() {
-        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds, hangTimeoutMs);
+        return new BrokerNode(endpoints, rack, jmxPort, timestampMs, false, holds, hangTimeoutMs, bucket);
     }
 
     public byte[] encode() {
@@ -109,7 +116,7 @@ public record BrokerNode(
         root.put("jmx_port", jmxPort).put("timestamp", Long.toString(timestampMs));
         // Kafka 3.9 knows no features in this mode, and its controllers refuse brokers with any.
         root.putObject("features");
-        BrokerAbilities.addTo(root);
+        BrokerAbilities.addTo(root, bucket);
         if (lostWrites) {
             root.put(LOST_WRITES, true);
         }

@@ -3,6 +3,7 @@ package io.moldau.admin;
 import io.moldau.admin.FeatureAdmin.Offer;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.Feature;
+import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.api.ClientSoftware;
 import io.moldau.protocol.message.ApiVersionsRequest;
 import io.moldau.protocol.message.ApiVersionsResponse;
@@ -11,6 +12,7 @@ import io.moldau.protocol.message.UpdateFeaturesRequest;
 import io.moldau.protocol.message.UpdateFeaturesRequest.FeatureUpdateKey;
 import io.moldau.protocol.message.UpdateFeaturesResponse;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@link FeatureAdmin} over Kafka's protocol: ApiVersions has the levels in force, and settings have the stored ones. */
 final class ClusterFeatureLevels implements FeatureAdmin {
@@ -90,18 +93,17 @@ final class ClusterFeatureLevels implements FeatureAdmin {
                     .filter(broker -> !broker.offers().isEmpty())
                     .map(broker -> ConfigResource.broker(broker.id()))
                     .toList();
-            return configs.describe(knowing, names.stream().map(Feature::keyOf).collect(Collectors.toSet()))
-                    .thenApply(settings -> {
-                        List<ConfigValue> values =
-                                settings.values().stream().flatMap(List::stream).toList();
-                        return names.stream()
-                                .map(name -> description(name, brokers, values))
-                                .toList();
-                    });
+            Set<String> keys = Stream.concat(names.stream().map(Feature::keyOf), Stream.of(RemoteConfig.URL))
+                    .collect(Collectors.toSet());
+            return configs.describe(knowing, keys)
+                    .thenApply(settings -> names.stream()
+                            .map(name -> description(name, brokers, settings))
+                            .toList());
         });
     }
 
-    private static FeatureDescription description(String name, List<Broker> brokers, List<ConfigValue> settings) {
+    private static FeatureDescription description(
+            String name, List<Broker> brokers, Map<ConfigResource, List<ConfigValue>> settings) {
         int inForce = brokers.stream()
                 .mapToInt(broker -> broker.offer(name).level())
                 .min()
@@ -111,18 +113,42 @@ final class ClusterFeatureLevels implements FeatureAdmin {
                 .max()
                 .orElse(0);
         // Without the key, as in Kafka with KRaft, what is in force is what is stored.
-        int stored = settings.stream()
+        int stored = settings.values().stream()
+                .flatMap(List::stream)
                 .filter(setting -> setting.name().equals(Feature.keyOf(name)))
                 .flatMap(setting -> stored(setting).stream())
                 .mapToInt(level -> Integer.parseInt(level.strip()))
                 .max()
                 .orElse(inForce);
+        List<Broker> apart =
+                name.equals(Feature.REMOTE.name()) && stored > 0 ? withOtherBuckets(brokers, settings) : List.of();
         List<Integer> lacking = brokers.stream()
-                .filter(broker -> broker.offer(name).highest() < stored)
+                .filter(broker -> broker.offer(name).highest() < stored || apart.contains(broker))
                 .map(Broker::id)
                 .sorted()
                 .toList();
         return new FeatureDescription(name, stored, inForce, highest, lacking);
+    }
+
+    /** The brokers outside the largest group that shares a bucket; of equal groups that with the lowest id counts. */
+    private static List<Broker> withOtherBuckets(
+            List<Broker> brokers, Map<ConfigResource, List<ConfigValue>> settings) {
+        Map<String, List<Broker>> groups = brokers.stream()
+                .filter(broker -> broker.offer(Feature.REMOTE.name()).highest() > 0)
+                .sorted(Comparator.comparingInt(Broker::id))
+                .collect(Collectors.groupingBy(
+                        broker -> settings.getOrDefault(ConfigResource.broker(broker.id()), List.of()).stream()
+                                .filter(setting -> setting.name().equals(RemoteConfig.URL))
+                                .map(setting -> RemoteConfig.plainUrl(String.valueOf(setting.value())))
+                                .findFirst()
+                                .orElse(""),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return groups.values().stream()
+                .sorted(Comparator.comparingInt(group -> -group.size()))
+                .skip(1)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** The level for all brokers, which limits those of single brokers; else that of this broker. */

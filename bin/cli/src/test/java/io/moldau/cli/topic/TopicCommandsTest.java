@@ -60,14 +60,13 @@ class TopicCommandsTest {
     }
 
     @Test
-    void warnsOfSettingsWithoutEffect() {
+    void takesTheKeysOfTieredStorageWithoutAWarning() {
         assertThat(run(TopicCreate::new, "t", "-c", "remote.storage.enable=true"))
                 .isZero();
         assertThat(console.out()).isEqualTo("Created topic t.\n");
-        assertThat(console.err()).isEqualTo("moldau: remote.storage.enable=true: has no effect in Moldau yet\n");
 
         assertThat(run(TopicAlter::new, "t", "-c", "local.retention.ms=5")).isZero();
-        assertThat(console.err()).endsWith("moldau: local.retention.ms=5: has no effect in Moldau yet\n");
+        assertThat(console.err()).isEmpty();
     }
 
     @Test

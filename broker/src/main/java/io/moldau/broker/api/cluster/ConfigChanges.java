@@ -47,6 +47,7 @@ public final class ConfigChanges {
     private final SecurityChanges security;
     private final NamedResources others;
     private final PluginChanges plugins;
+    private final TieringRules tiering;
 
     /** Changes settings through {@code writer} on {@code storeLoop}, for the broker with this id and configuration. */
     public ConfigChanges(
@@ -66,7 +67,8 @@ public final class ConfigChanges {
                 metadata,
                 security,
                 NamedResources.NONE,
-                new PluginChanges(Plugins.NONE, storeLoop));
+                new PluginChanges(Plugins.NONE, storeLoop),
+                TieringRules.NONE);
     }
 
     /** Changes the settings of groups and subscriptions as well, and asks plug-ins about those of brokers. */
@@ -79,7 +81,9 @@ public final class ConfigChanges {
             MetadataCache metadata,
             SecurityChanges security,
             NamedResources others,
-            PluginChanges plugins) {
+            PluginChanges plugins,
+            TieringRules tiering) {
+        this.tiering = tiering;
         this.plugins = plugins;
         this.others = others;
         this.writer = writer;
@@ -270,6 +274,7 @@ public final class ConfigChanges {
         Map<String, String> after = edit.apply(validator, before);
         List<String> contradictions = new ArrayList<>(validator.contradictions(after));
         contradictions.removeAll(validator.contradictions(before));
+        validator.problemOfChange(before, after).ifPresent(contradictions::add);
         if (!contradictions.isEmpty()) {
             throw validator.refusal(String.join("; ", contradictions));
         }
@@ -284,7 +289,7 @@ public final class ConfigChanges {
         switch (resource.type()) {
             case ConfigResource.TOPIC -> {
                 resource.requireTopic(metadata.image());
-                return new TopicConfigValidator(resource.name(), broker.get(), metadata.image());
+                return new TopicConfigValidator(resource.name(), broker.get(), metadata.image(), tiering);
             }
             case ConfigResource.BROKER -> {
                 ConfigEntity entity = resource.brokerEntity(brokerId);

@@ -53,4 +53,9 @@ interface ConfigValidator {
      * check.
      */
     List<String> contradictions(Map<String, String> overrides);
+
+    /** Why the overrides cannot change so now, although the new ones are valid; empty if they can. */
+    default Optional<String> problemOfChange(Map<String, String> before, Map<String, String> after) {
+        return Optional.empty();
+    }
 }

@@ -49,6 +49,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     private final CurrentBrokerConfig config;
     private final MetadataCache metadata;
     private final @Nullable TopicPolicy policy;
+    private final TieringRules tiering;
 
     public CreateTopicsHandler(Controller controller, CurrentBrokerConfig config, MetadataCache metadata) {
         this(controller, config, metadata, null);
@@ -57,6 +58,17 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     /** Creates only the topics that {@code policy} accepts, if there is one. */
     public CreateTopicsHandler(
             Controller controller, CurrentBrokerConfig config, MetadataCache metadata, @Nullable TopicPolicy policy) {
+        this(controller, config, metadata, policy, TieringRules.NONE);
+    }
+
+    /** Creates tiered topics as well, where {@code tiering} allows them. */
+    public CreateTopicsHandler(
+            Controller controller,
+            CurrentBrokerConfig config,
+            MetadataCache metadata,
+            @Nullable TopicPolicy policy,
+            TieringRules tiering) {
+        this.tiering = tiering;
         this.policy = policy;
         this.controller = controller;
         this.config = config;
@@ -187,7 +199,8 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 return Result.rejected(ErrorCode.INVALID_REQUEST, setting.name() + " is set twice");
             }
         }
-        Optional<String> contradiction = TopicConfig.contradictionIn(configs, config.get());
+        Optional<String> contradiction = TopicConfig.contradictionIn(configs, config.get())
+                .or(() -> tiering.problemOfNew(topic.name(), configs, metadata.image()));
         if (contradiction.isPresent()) {
             return Result.rejected(ErrorCode.INVALID_CONFIG, contradiction.get());
         }

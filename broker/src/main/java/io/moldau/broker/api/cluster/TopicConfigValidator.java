@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The settings of a topic. */
-record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage cluster) implements ConfigValidator {
+record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage cluster, TieringRules tiering)
+        implements ConfigValidator {
 
     @Override
     public KeyTable keys() {
@@ -37,5 +38,10 @@ record TopicConfigValidator(String topic, BrokerConfig broker, MetadataImage clu
     @Override
     public List<String> contradictions(Map<String, String> overrides) {
         return TopicConfig.contradictionsIn(overrides, broker);
+    }
+
+    @Override
+    public Optional<String> problemOfChange(Map<String, String> before, Map<String, String> after) {
+        return tiering.problemOf(topic, before, after, cluster);
     }
 }

@@ -126,11 +126,15 @@ public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesReq
         int stored = levels.allowed(feature);
         boolean lowers = update.allowDowngrade() || update.upgradeType() != UPGRADE;
         List<Integer> lacking = levels.lacking(feature, level);
+        Optional<String> obstacle =
+                feature.equals(Feature.REMOTE) && level > 0 ? levels.obstacleToTiering() : Optional.empty();
         if (level < 0 || level > feature.highest()) {
             throw refusal("the levels are 0 to " + feature.highest());
         } else if (lowers ? level > stored : level < stored) {
             throw refusal("the level is " + stored + "; only " + (lowers ? "an upgrade raises" : "a downgrade lowers")
                     + " it");
+        } else if (!lowers && obstacle.isPresent()) {
+            throw refusal(obstacle.get());
         } else if (!lowers && !lacking.isEmpty()) {
             throw refusal("brokers " + lacking + " do not know level " + level
                     + "; replace them with this release of Moldau first");

@@ -133,7 +133,8 @@ public final class OneBroker implements BrokerChannel {
                         scheduler.background(),
                         loop),
                 named,
-                new PluginChanges(Plugins.NONE, loop));
+                new PluginChanges(Plugins.NONE, loop),
+                TieringRules.NONE);
     }
 
     public OneBroker() {
