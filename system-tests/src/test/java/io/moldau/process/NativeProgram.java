@@ -27,11 +27,16 @@ public final class NativeProgram implements Program {
 
     /** Starts a command, and returns at once. */
     public static NativeProgram start(String name, Path output, List<String> command) {
+        return start(name, output, Map.of(), command);
+    }
+
+    /** The same, with more variables in its environment. */
+    static NativeProgram start(String name, Path output, Map<String, String> environment, List<String> command) {
         try {
             Files.createDirectories(
                     Objects.requireNonNull(output.toAbsolutePath().getParent()));
             return new NativeProgram(
-                    name, output, NativeCommand.start(Map.of(), output, command.toArray(String[]::new)));
+                    name, output, NativeCommand.start(environment, output, command.toArray(String[]::new)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -2,8 +2,8 @@ package io.moldau.server;
 
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.store.DirectoryStore;
-import io.moldau.config.ConfigException;
 import io.moldau.config.StoreConfig;
+import io.moldau.s3.S3Store;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +17,6 @@ public final class ObjectStores {
      * @param logDirectory of the broker that uses it; null for a command
      */
     public static ObjectStore open(StoreConfig config, @Nullable Path logDirectory) {
-        if (config.s3() != null) {
-            throw new ConfigException(config.url() + ": this build has no store for S3");
-        }
-        return new DirectoryStore(config, logDirectory);
+        return config.s3() != null ? new S3Store(config) : new DirectoryStore(config, logDirectory);
     }
 }

@@ -4,9 +4,8 @@ import io.moldau.broker.log.disk.DiskFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * A request to a store, as the threads that work on it see it. Safe from any thread.
@@ -19,7 +18,7 @@ public final class Request {
     private static final int STEP_BYTES = 1 << 20;
 
     private final Runnable onProgress;
-    private final Set<Runnable> aborts = new HashSet<>();
+    private final List<Runnable> aborts = new ArrayList<>();
     private long bytesOfStep;
     private boolean ended;
 
@@ -68,11 +67,6 @@ public final class Request {
             }
         }
         abort.run();
-    }
-
-    /** Takes back {@link #onEnd}. */
-    public synchronized void forget(Runnable abort) {
-        aborts.remove(abort);
     }
 
     /** Waits for an access to the caller's file that is under way. False if the request had ended before. */
