@@ -4,6 +4,9 @@ import io.moldau.broker.control.quorum.QuorumLog;
 import io.moldau.broker.metadata.StoredConfigs;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.InterBrokerProtocol;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.TopicTiering;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.membership.BrokerIds;
 import io.moldau.controller.membership.BrokerLifecycle;
 import io.moldau.controller.membership.ConfigFeed;
@@ -11,8 +14,10 @@ import io.moldau.controller.store.MeasuredStore;
 import io.moldau.controller.store.StoreMetrics;
 import io.moldau.controller.store.VerifiedStore;
 import io.moldau.protocol.runtime.Loop;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +149,18 @@ final class Startup {
                         .thenCompose(done -> create(id, clusterId)));
     }
 
+    /** A log that Kafka has tiered would start at its first segment here, and followers would adopt that start. */
+    private static void refuseKafkasTiering(StoredConfigs stored) {
+        if (stored.has(ConfigEntity.topic(RemoteConfig.KAFKA_METADATA_TOPIC))) {
+            List<String> tiered = stored.topics(settings -> TopicTiering.isOn(TopicTiering.ENABLE, settings));
+            if (!tiered.isEmpty()) {
+                throw new CompletionException(new StartupException("Kafka has tiered the topic " + tiered.get(0)
+                        + (tiered.size() > 1 ? " and " + (tiered.size() - 1) + " more" : "") + ": "
+                        + RemoteConfig.KAFKA_TIERED + "; " + RemoteConfig.KAFKA_TIERED_REMEDY));
+            }
+        }
+    }
+
     /**
      * Reads all settings first: some apply only from the start of a broker, and as soon as the logs are open, retention
      * and compaction delete records by the settings of their topics.
@@ -153,6 +170,7 @@ final class Startup {
         ConfigFeed feed = new ConfigFeed(ports.store(), stored);
         stored.listen((entity, settings) -> settings.ifPresent(applied -> feed.track(entity)));
         return StartupSteps.<Boolean>call(done -> membership.watch(feed, () -> done.accept(true, null)))
+                .thenRun(() -> refuseKafkasTiering(stored))
                 .thenCompose(known -> Neighbours.completed(config, ports))
                 .thenCompose(file -> Configs.of(brokerId, file, stored, ports.store())
                         .followNamed(membership)

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
@@ -44,6 +45,15 @@ public final class StoredConfigs implements ConfigFeed.Listener {
     /** The stored settings of an entity; empty if it has none. Any thread. */
     public Map<String, String> of(ConfigEntity entity) {
         return stored.getOrDefault(entity, Map.of());
+    }
+
+    /** The names of the topics whose stored settings pass a test, sorted. Any thread. */
+    public List<String> topics(Predicate<Map<String, String>> test) {
+        return stored.entrySet().stream()
+                .filter(each -> each.getKey().kind() == ConfigEntity.Kind.TOPICS && test.test(each.getValue()))
+                .map(each -> each.getKey().name())
+                .sorted()
+                .toList();
     }
 
     /** Sets the substitute for missing nodes. Called at startup only. */

@@ -48,8 +48,8 @@ public record BrokerConfig(
         Settings settings =
                 Settings.of(KeyTable.broker(), withRemoteLevel(withBothIds(withoutRuntimeKeys(properties))));
         if (RemoteConfig.of(settings).isKafkas()) {
-            validation.problem(RemoteConfig.KAFKA_PLUGIN + ": " + RemoteConfig.KAFKA_TIERED + "; "
-                    + RemoteConfig.KAFKA_TIERED_REMEDY);
+            validation.problem(RemoteConfig.KAFKA_PLUGIN + "=" + settings.getString(RemoteConfig.KAFKA_PLUGIN) + ": "
+                    + RemoteConfig.KAFKA_TIERED + "; " + RemoteConfig.KAFKA_TIERED_REMEDY);
         }
         if (!settings.getList("process.roles").isEmpty()) {
             validation.problem("process.roles: Moldau has no such roles; remove the key and set zookeeper.connect or"

@@ -23,7 +23,7 @@ public record RemoteConfig(Settings settings) {
 
     /** What to do about {@link #KAFKA_TIERED}. */
     public static final String KAFKA_TIERED_REMEDY =
-            "while Kafka runs, copy each tiered topic to one without tiered storage and delete it; then remove the keys remote.log.* and delete the topic "
+            "while Kafka runs, copy each tiered topic to one without tiered storage and delete it; then remove the keys remote.log.* from every broker, and delete the topic "
                     + KAFKA_METADATA_TOPIC;
 
     public static RemoteConfig of(Settings settings) {

@@ -116,7 +116,7 @@ class BrokerConfigTest {
                         BrokerConfig.of(Map.of(RemoteConfig.ENABLE, "true", RemoteConfig.KAFKA_PLUGIN, "a.Plugin"))))
                 .singleElement()
                 .asString()
-                .startsWith(RemoteConfig.KAFKA_PLUGIN + ": Moldau cannot read what Kafka has tiered");
+                .startsWith(RemoteConfig.KAFKA_PLUGIN + "=a.Plugin: Moldau cannot read what Kafka has tiered");
         assertThat(BrokerConfig.of(Map.of(RemoteConfig.KAFKA_PLUGIN, "a.Plugin"))
                         .warnings())
                 .containsExactly(RemoteConfig.KAFKA_PLUGIN + " is accepted, but has no effect in Moldau yet");

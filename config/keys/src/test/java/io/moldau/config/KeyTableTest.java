@@ -173,6 +173,7 @@ class KeyTableTest {
         // Kafka has a table of its own for keys that are dynamic only.
         Map<String, String> ours = table.keys().stream()
                 .filter(key -> key.scope() != UpdateScope.RUNTIME_ONLY)
+                .filter(key -> !key.name().startsWith("moldau.remote."))
                 .collect(toMap(ConfigKey::name, KeyTableTest::describe));
         try (InputStream in = KeyTableTest.class.getResourceAsStream("kafka-3.9.txt")) {
             assertThat(in).isNotNull();

@@ -106,6 +106,7 @@ class PreflightIT {
                 "listener.name.sasl_plaintext.plain.sasl.server.callback.handler.class=com.example.Ldap",
                 "listener.name.mtls.ssl.truststore.location=/no/such.pem",
                 "remote.log.storage.system.enable=true",
+                "remote.log.storage.manager.class.name=com.example.S3",
                 "password.encoder.secret=another",
                 "metric.reporters=com.example.CruiseControl",
                 "log.dirs=" + kafka.data() + "," + foreign);

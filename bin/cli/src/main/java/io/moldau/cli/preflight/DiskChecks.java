@@ -7,11 +7,13 @@ import io.moldau.broker.StartupException;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.QuarantineFile;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.PartitionDirectory;
 import io.moldau.broker.log.file.FileDisk;
 import io.moldau.broker.maintenance.stray.StrayAlarm;
 import io.moldau.cli.diagnosis.ZooKeeperNodes;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.store.MigrationNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
@@ -279,6 +281,18 @@ record DiskChecks(Subject subject, Report report) {
                             : "Moldau raises an alarm for them, so moldau cluster health waits",
                     (subject.isBackToKafka() ? "" : "after the replacement, ")
                             + "moldau log strays lists them: discard or adopt each");
+        }
+        List<String> tiered = names.stream()
+                .filter(name -> PartitionDirectory.parse(name) != null
+                        && Files.exists(directory.resolve(name).resolve(TierFile.NAME)))
+                .toList();
+        if (subject.isBackToKafka() && !tiered.isEmpty()) {
+            report.obstacle(
+                    "tiered_log",
+                    directory + " has logs with the file " + TierFile.NAME + ": " + Check.some(tiered),
+                    "only the bucket has their older records, and Kafka would start without them",
+                    "set " + TopicTiering.ENABLE
+                            + "=false for their topics, and let Moldau run with its bucket until the records have returned: moldau job list");
         }
         List<String> damaged = names.stream()
                 .filter(name -> PartitionDirectory.parse(name) != null && isQuarantined(directory, name))

@@ -13,8 +13,11 @@ import io.moldau.config.KeyTable;
 import io.moldau.config.PasswordEncoder;
 import io.moldau.config.PluginConfig;
 import io.moldau.config.PluginConfig.Named;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.Settings;
+import io.moldau.config.StoreConfig;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.runtime.system.SystemClock;
 import io.moldau.protocol.security.ScramCredential;
@@ -45,7 +48,7 @@ record SettingChecks(Subject subject, Map<String, String> environment, Report re
     private static final String NO_START = "Moldau does not start";
     private static final String REMOVE = "; remove the key to start without it";
     private static final String SCALA_REPORTERS = "kafka.metrics.reporters";
-    private static final String TIERING = "remote.log.storage.system.enable";
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
     private static final Pattern PLUG_IN = Pattern.compile("\\.class(\\.name)?=|security\\.providers=|login module");
     private static final Pattern PROVIDER = Pattern.compile("(config\\.providers\\.\\S+\\.class)=([^\\s:]+)");
@@ -69,6 +72,7 @@ record SettingChecks(Subject subject, Map<String, String> environment, Report re
         BrokerConfig config = file.config();
         if (config != null && file.isWhole()) {
             warnings(config);
+            bucket(config);
             BrokerConfig inForce = withStored(config);
             plugIns(inForce);
             listeners(inForce);
@@ -87,13 +91,12 @@ record SettingChecks(Subject subject, Map<String, String> environment, Report re
 
     private void refused(String problem, String where) {
         String text = problem.replace(REMOVE, "");
-        if (problem.startsWith(TIERING)) {
+        if (problem.contains(RemoteConfig.KAFKA_TIERED)) {
             report.obstacle(
                     "tiered_storage",
-                    text,
+                    text.replace("; " + RemoteConfig.KAFKA_TIERED_REMEDY, ""),
                     NO_START,
-                    "turn tiered storage off for every topic, which gives up the records that only it has, then remove"
-                            + " the key " + where + "; a cluster that needs those records stays with Kafka");
+                    RemoteConfig.KAFKA_TIERED_REMEDY);
         } else if (isPlugIn(problem)) {
             if (!isExplainedByItsClasses(problem)) {
                 report.obstacle("plug_in", text, NO_START, "correct the plug-in or its settings " + where);
@@ -281,12 +284,8 @@ record SettingChecks(Subject subject, Map<String, String> environment, Report re
         String removal =
                 "moldau config set --unset " + Untrusted.word(key) + " --topic " + Untrusted.word(topics.get(0));
         Optional<String> problem = TopicConfig.problemOf(key, value);
-        if (key.equals("remote.storage.enable") && Boolean.parseBoolean(value.strip())) {
-            report.obstacle(
-                    "tiered_storage",
-                    where + key + "=true",
-                    "Moldau cannot read the records in remote storage",
-                    "copy the records to a topic without tiered storage, and delete this one");
+        if (key.equals(TopicTiering.ENABLE) && Boolean.parseBoolean(value.strip())) {
+            tiered(where + key + "=true", removal);
         } else if (problem.isPresent()) {
             report.add(
                     KeyTable.topic().find(key) != null,
@@ -301,6 +300,35 @@ record SettingChecks(Subject subject, Map<String, String> environment, Report re
                             where + text,
                             "Moldau keeps the setting, and ignores it",
                             "keep it, or remove it: " + removal));
+        }
+    }
+
+    private void tiered(String topics, String removal) {
+        if (subject.storedTopics().contains(RemoteConfig.KAFKA_METADATA_TOPIC)) {
+            report.obstacle(
+                    "tiered_storage",
+                    topics + ": " + RemoteConfig.KAFKA_TIERED,
+                    NO_START,
+                    RemoteConfig.KAFKA_TIERED_REMEDY);
+        } else if (!Boolean.parseBoolean(subject.file().value(RemoteConfig.ENABLE))) {
+            report.obstacle(
+                    "tiered_storage",
+                    topics + ", and this broker has no bucket",
+                    "it cannot serve records that only a bucket has, and no broker uploads while it runs",
+                    "set " + RemoteConfig.ENABLE + " and " + RemoteConfig.URL
+                            + " as on the other brokers; or, if the setting has never had an effect, " + removal);
+        }
+    }
+
+    private void bucket(BrokerConfig config) {
+        if (RemoteConfig.of(config.settings()).enabled()
+                && subject.file().value(RemoteConfig.KAFKA_PLUGIN).isEmpty()) {
+            try {
+                report.examined("Tiered storage: "
+                        + StoreConfig.of(config.settings()).url() + " is well-formed; preflight sends it no request");
+            } catch (ConfigException e) {
+                e.problems().forEach(problem -> refused(problem, "in the file"));
+            }
         }
     }
 

@@ -13,9 +13,11 @@ import io.moldau.config.InterBrokerProtocol;
 import io.moldau.config.KeyEffect;
 import io.moldau.config.KeyTable;
 import io.moldau.config.PluginConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.ReporterConfig;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.report.Untrusted;
@@ -37,7 +39,7 @@ record WayBackChecks(Subject subject, Report report) {
     private static final String VALIDATOR =
             "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
     private static final String KAFKAS_DIRECTORY = "/tmp/kafka-logs";
-    private static final String TIERING = "remote.storage.enable";
+
     private static final int MAX_ANSWER_BYTES = 16 << 20;
     private static final long MIN_DEDUPE_BYTES = 1 << 20;
 
@@ -61,6 +63,7 @@ record WayBackChecks(Subject subject, Report report) {
         if (cluster != null && cluster.brokers().stream().anyMatch(cluster::isMoldau)) {
             features(admin, cluster);
         }
+        tiering();
         topics();
     }
 
@@ -256,19 +259,45 @@ record WayBackChecks(Subject subject, Report report) {
                 "if transaction.version has been 2: once it is lowered, let each end three more transactions, or restart it");
     }
 
-    /** The health of the cluster names unconfirmed topics. */
-    private void topics() {
-        List<String> tiered = subject.storedTopics().stream()
-                .filter(topic -> Boolean.parseBoolean(
-                        subject.stored(ConfigEntity.topic(topic)).get(TIERING)))
-                .toList();
-        if (!tiered.isEmpty() && !Boolean.parseBoolean(subject.file().value("remote.log.storage.system.enable"))) {
+    private void tiering() {
+        BrokerFile file = subject.file();
+        List<String> tiered = topicsWith(TopicTiering.ENABLE);
+        if (!tiered.isEmpty()) {
             report.obstacle(
                     "tiered_storage",
-                    Check.some(tiered) + ": " + TIERING + "=true",
-                    "Moldau ignores the setting; Kafka does not start with it while tiered storage is off",
-                    "moldau config set --unset " + TIERING + " --topic " + Untrusted.word(tiered.get(0)));
+                    Check.some(tiered) + ": " + TopicTiering.ENABLE + "=true",
+                    "Kafka cannot read Moldau's bucket, and does not start with the setting while its own tiered storage is off",
+                    "moldau config set " + TopicTiering.ENABLE + "=false --topic " + Untrusted.word(tiered.get(0))
+                            + "; then wait until the records have returned: moldau job list");
         }
+        if (Boolean.parseBoolean(file.value(RemoteConfig.ENABLE))
+                && file.value(RemoteConfig.KAFKA_PLUGIN).isEmpty()) {
+            report.obstacle(
+                    "tiered_storage",
+                    RemoteConfig.ENABLE + "=true",
+                    NO_START + " without a plug-in for it",
+                    "when no topic is tiered and all records have returned, remove the key in " + file.path());
+        }
+        for (String key : List.of(TopicTiering.COPY_DISABLE, TopicTiering.DELETE_ON_DISABLE)) {
+            List<String> topics = topicsWith(key);
+            if (!topics.isEmpty()) {
+                report.warning(
+                        "topic_setting",
+                        Check.some(topics) + ": " + key + "=true",
+                        "Kafka with ZooKeeper refuses to change the settings of such a topic",
+                        "moldau config set --unset " + key + " --topic " + Untrusted.word(topics.get(0)));
+            }
+        }
+    }
+
+    private List<String> topicsWith(String key) {
+        return subject.storedTopics().stream()
+                .filter(topic -> TopicTiering.isOn(key, subject.stored(ConfigEntity.topic(topic))))
+                .toList();
+    }
+
+    /** The health of the cluster names unconfirmed topics. */
+    private void topics() {
         String key = TopicConfig.UNCONFIRMED;
         List<String> marked = subject.storedTopics().stream()
                 .filter(topic -> "false"

@@ -145,7 +145,8 @@ class PreflightTest {
             plug_in          | security.providers=x.Provider                      | x.Provider
             plug_in          | config.providers=v;config.providers.v.class=x.Vault;broker.rack=${v:a:b} | x.Vault
             plug_in          | listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2;sasl.enabled.mechanisms=SCRAM-SHA-256;listener.name.sasl_plaintext.scram-sha-256.sasl.server.callback.handler.class=x.Ldap | x.Ldap
-            tiered_storage   | remote.log.storage.system.enable=true              | remote storage
+            tiered_storage   | remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=x.S3 | what Kafka has tiered
+            setting          | remote.log.storage.system.enable=true              | moldau.remote.url
             setting          | log.retention.hours=a week                         | a week
             setting          | authoriser.class.name=x                            | did you mean authorizer.class.name
             setting          | advertised.listeners=PLAINTEXT://0.0.0.0:9092      | 0.0.0.0
@@ -567,6 +568,27 @@ class PreflightTest {
         settings("topics/orders", "remote.storage.enable", "true");
         assertThat(checks(report(BACK), "obstacles"))
                 .containsExactly("tiered_storage", "foreign_directory", "stray", "quarantine", "unconfirmed_topic");
+    }
+
+    @Test
+    void aClusterThatKafkaHasTieredIsAnObstacleEvenWithABucket() throws Exception {
+        add("remote.log.storage.system.enable=true", "moldau.remote.url=file:///bucket");
+        settings("topics/orders", "remote.storage.enable", "true");
+        assertThat(checks(report(), "obstacles")).isEmpty();
+
+        node("/brokers/topics/__remote_log_metadata", "{\"version\":3,\"partitions\":{\"0\":[2]}}");
+        assertOnlyObstacle("tiered_storage", "what Kafka has tiered");
+    }
+
+    @Test
+    void aLogThatContinuesInTheBucketIsInTheWayBack() throws Exception {
+        runMoldau();
+        add("remote.log.storage.system.enable=true", "moldau.remote.url=file:///bucket");
+        Files.writeString(data.resolve("orders-0/moldau-tier"), "0\n1\n0 9\n");
+
+        JsonNode report = report(BACK);
+        assertThat(checks(report, "obstacles")).containsExactly("tiered_storage", "tiered_log");
+        assertThat(report.path("obstacles").toString()).contains("orders-0", "remote.storage.enable=false");
     }
 
     @Test
