@@ -19,6 +19,9 @@ import io.moldau.broker.security.SecurityView;
 import io.moldau.broker.security.acl.AuthorizerPort;
 import io.moldau.broker.security.acl.PluginAuthorizer;
 import io.moldau.broker.telemetry.ClientMetrics;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.watch.TopicInBucket;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
 import io.moldau.config.RemoteConfig;
@@ -87,7 +90,7 @@ public final class Broker {
         this.features = FeatureLevels.follow(
                 ports.store(), context.metadata(), context.configs().broker(), ports.bucket() != null);
         this.control = new ControlPlane(
-                context, partitions, logs.replicas(), storeMetrics, TieringRules.of(features, ports.bucket() != null));
+                context, partitions, logs.replicas(), storeMetrics, TieringRules.of(features, remoteRecords(context)));
         replication.reportTo(control);
         this.listeners = new LiveListeners(
                 security.listeners(),
@@ -149,6 +152,11 @@ public final class Broker {
         this.server = network.server();
         parts.add(network);
         relations.catalog().registerFixed(() -> offers(parts, Part::relations));
+    }
+
+    private static TieringRules.@Nullable RemoteRecords remoteRecords(BrokerContext context) {
+        ObjectStore store = context.ports().bucket();
+        return store == null ? null : new TopicInBucket(new Bucket(store, context.loop()), context::image)::hasRecords;
     }
 
     private @Nullable PluginAuthorizer pluginAuthorizer() {

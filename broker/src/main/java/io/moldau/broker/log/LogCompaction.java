@@ -80,6 +80,8 @@ public final class LogCompaction {
         if (!rules.enabled()
                 || stopped
                 || moving
+                // A tombstone would go while the bucket still has the record that it deletes.
+                || state.tier().hasRemoteRecords()
                 || !idle.isDone()
                 || state.integrity().quarantine().toAudit() != null
                 || damage != null

@@ -10,6 +10,7 @@ import io.moldau.cli.common.Console;
 import io.moldau.cli.common.Failure;
 import io.moldau.cli.common.FormatOption;
 import io.moldau.config.Feature;
+import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.report.Format;
 import io.moldau.report.Json;
@@ -107,6 +108,12 @@ public abstract class FeatureChange extends AdminCommand {
                                 raises
                                         ? "Consumers may use group.protocol=consumer."
                                         : "Consumers with group.protocol=consumer fail; their offsets stay.");
+            } else if (name.equals(Feature.REMOTE.name())) {
+                console.out()
+                        .println(
+                                raises
+                                        ? "At this level topics may set remote.storage.enable=true, and tiered ones upload."
+                                        : "At this level tiered topics upload nothing, so their disks fill. What the bucket has stays there, and readable: only remote.storage.enable=false brings it back to the disks, as Kafka needs it.");
             } else if (!raises && name.equals(Feature.GROUPS.name())) {
                 console.out().println("Consumers with group.protocol=consumer would fail; their offsets would stay.");
             }
@@ -119,6 +126,9 @@ public abstract class FeatureChange extends AdminCommand {
                 .filter(feature -> feature.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new Failure("there is no feature " + name + "; the live brokers know "
-                        + (known.isEmpty() ? "none" : Untrusted.visible(names))));
+                        + (known.isEmpty() ? "none" : Untrusted.visible(names))
+                        + (name.equals(Feature.REMOTE.name())
+                                ? ". Only a broker with " + RemoteConfig.ENABLE + "=true has it"
+                                : "")));
     }
 }

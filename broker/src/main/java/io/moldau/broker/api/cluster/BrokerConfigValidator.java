@@ -4,6 +4,7 @@ import io.moldau.config.BrokerConfig;
 import io.moldau.config.BrokerOverrides;
 import io.moldau.config.KeyTable;
 import io.moldau.config.LogMoveConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.Settings;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.protocol.api.ApiException;
@@ -53,7 +54,12 @@ record BrokerConfigValidator(ConfigEntity entity, Map<String, String> defaults, 
     @Override
     public List<String> contradictions(Map<String, String> overrides) {
         List<String> found = new ArrayList<>();
-        withOverrides(overrides, found::add).contradiction().ifPresent(found::add);
+        BrokerConfig config = withOverrides(overrides, found::add);
+        config.contradiction().ifPresent(found::add);
+        RemoteConfig remote = RemoteConfig.of(config.settings());
+        if (remote.enabled()) {
+            found.addAll(remote.contradictions());
+        }
         return found;
     }
 

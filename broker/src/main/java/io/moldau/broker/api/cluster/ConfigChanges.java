@@ -10,6 +10,7 @@ import io.moldau.broker.plugin.Plugins;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.store.ConfigNode;
 import io.moldau.controller.store.ConfigWriter;
@@ -200,11 +201,15 @@ public final class ConfigChanges {
             };
             storeLoop.run(() -> write(entity, change, written));
         };
+        Consumer<String> refuse = problem -> done.accept(Optional.of(validator.refusal(problem)));
         if (!(validator instanceof BrokerConfigValidator own)) {
-            store.accept(Map.of());
+            boolean compacts = startsCompaction(validator, "cleanup.policy", before, after);
+            unlessTiered(compacts ? List.of(resource.name()) : List.of(), refuse, () -> store.accept(Map.of()));
             return;
         }
-        Consumer<String> refuse = problem -> done.accept(Optional.of(own.refusal(problem)));
+        List<String> compacted = startsCompaction(own, "log.cleanup.policy", before, after)
+                ? configs.topics(each -> each.containsKey(TopicTiering.ENABLE) && !each.containsKey("cleanup.policy"))
+                : List.of();
         Runnable secure = () -> security.prepare(
                 before, after, named, overrides -> own.withOverrides(overrides, ignored -> {}), (encrypted, error) -> {
                     if (encrypted != null) {
@@ -214,9 +219,37 @@ public final class ConfigChanges {
                                 String.valueOf(Objects.requireNonNull(error).getMessage()));
                     }
                 });
-        plugins.validate(
-                own.proposed(after, configs.of(ConfigEntity.broker(brokerId))),
-                problem -> problem.ifPresentOrElse(refuse, isOfSecurity ? secure : () -> store.accept(Map.of())));
+        unlessTiered(
+                compacted,
+                refuse,
+                () -> plugins.validate(
+                        own.proposed(after, configs.of(ConfigEntity.broker(brokerId))),
+                        problem ->
+                                problem.ifPresentOrElse(refuse, isOfSecurity ? secure : () -> store.accept(Map.of()))));
+    }
+
+    private static boolean startsCompaction(
+            ConfigValidator validator, String key, Map<String, String> before, Map<String, String> after) {
+        return !Objects.equals(before.get(key), after.get(key))
+                && validator.inForce(after).getList(key).contains("compact")
+                && !validator.inForce(before).getList(key).contains("compact");
+    }
+
+    /** Goes on if tiered storage lets all these topics become compacted. */
+    private void unlessTiered(List<String> topics, Consumer<String> refuse, Runnable next) {
+        if (topics.isEmpty()) {
+            next.run();
+            return;
+        }
+        Gather.<String, Optional<String>>each(
+                storeLoop,
+                topics,
+                (topic, checked) -> {
+                    var unused = tiering.problemOfCompacting(topic, configs.of(ConfigEntity.topic(topic)))
+                            .thenAccept(checked);
+                },
+                problems ->
+                        problems.stream().flatMap(Optional::stream).findFirst().ifPresentOrElse(refuse, next));
     }
 
     private void changeNamed(

@@ -4,6 +4,7 @@ import io.moldau.broker.log.checkpoint.LastShutdown;
 import io.moldau.broker.log.checkpoint.LeaderEpochFile;
 import io.moldau.broker.log.checkpoint.MalformedFileException;
 import io.moldau.broker.log.checkpoint.PartitionMetadataFile;
+import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.checkpoint.WholeFile;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.PartitionDirectory;
@@ -72,6 +73,12 @@ public final class PartitionCheck {
                 directory + "/" + PartitionMetadataFile.NAME,
                 "a broker takes the topic id from the controller and writes the file anew",
                 () -> PartitionMetadataFile.read(dir.disk(), directory));
+        if (names.contains(TierFile.NAME)) {
+            checkWhole(
+                    directory + "/" + TierFile.NAME,
+                    "a broker takes the start of the tiered log from its checkpoint",
+                    () -> TierFile.read(dir.disk(), directory));
+        }
         return List.copyOf(findings);
     }
 

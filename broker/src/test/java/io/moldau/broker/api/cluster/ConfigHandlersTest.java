@@ -191,7 +191,7 @@ class ConfigHandlersTest {
 
         assertThat(alter(TOPIC, "t", false, edit("leader.replication.throttled.replicas", SET, "0:1")))
                 .isEqualTo(ErrorCode.NONE);
-        assertThat(alter(TOPIC, "t", false, edit("remote.log.delete.on.disable", SET, "true")))
+        assertThat(alter(TOPIC, "t", false, edit("cleanup.policy", SET, "compact")))
                 .isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(alter(TOPIC, "t", false, edit("remote.storage.enable", SET, "false")))
                 .isEqualTo(ErrorCode.NONE);

@@ -14,6 +14,7 @@ import io.moldau.broker.plugin.PluginChanges;
 import io.moldau.broker.plugin.Plugins;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Endpoint;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.SecurityProtocol;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.active.ControllerContext;
@@ -24,6 +25,7 @@ import io.moldau.controller.membership.ConfigFeed;
 import io.moldau.controller.policy.LeaderPolicy;
 import io.moldau.controller.publish.BrokerChannel;
 import io.moldau.controller.publish.Publisher;
+import io.moldau.controller.store.BrokerAbilities;
 import io.moldau.controller.store.BrokerNode;
 import io.moldau.controller.store.ConfigWriter;
 import io.moldau.controller.store.MemoryTree;
@@ -106,8 +108,13 @@ public final class OneBroker implements BrokerChannel {
         BrokerLifecycle membership = new BrokerLifecycle(store, loop, new Random(2));
         membership.start(id -> {});
         scheduler.runReady();
-        BrokerNode node =
-                new BrokerNode(List.of(new Endpoint(LISTENER, SecurityProtocol.PLAINTEXT, "h", 9092)), null, -1, 0);
+        BrokerNode node = new BrokerNode(
+                        List.of(new Endpoint(LISTENER, SecurityProtocol.PLAINTEXT, "h", 9092)), null, -1, 0)
+                .withBucket(
+                        hasBucket()
+                                ? BrokerAbilities.tokenOf(
+                                        RemoteConfig.of(config.settings()).url())
+                                : "");
         stored.listen(controller::onConfig);
         membership.watch(new ConfigFeed(store, stored), () -> {});
         membership.join(
@@ -119,6 +126,10 @@ public final class OneBroker implements BrokerChannel {
     }
 
     ConfigChanges changesOf(NamedResources named) {
+        return changesOf(named, TieringRules.NONE);
+    }
+
+    ConfigChanges changesOf(NamedResources named, TieringRules tiering) {
         return new ConfigChanges(
                 new ConfigWriter(store),
                 loop,
@@ -134,7 +145,7 @@ public final class OneBroker implements BrokerChannel {
                         loop),
                 named,
                 new PluginChanges(Plugins.NONE, loop),
-                TieringRules.NONE);
+                tiering);
     }
 
     public OneBroker() {
@@ -185,8 +196,12 @@ public final class OneBroker implements BrokerChannel {
     /** The levels of features, which follow this broker's settings and the registrations. */
     public FeatureLevels followFeatures() {
         List<FeatureLevels> levels = new ArrayList<>();
-        loop.call(() -> levels.add(FeatureLevels.follow(store, metadata, currentConfig)));
+        loop.call(() -> levels.add(FeatureLevels.follow(store, metadata, currentConfig, hasBucket())));
         scheduler.runReady();
         return levels.get(0);
+    }
+
+    private boolean hasBucket() {
+        return RemoteConfig.of(config.settings()).enabled();
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.admin.Probe.Versions;
 import io.moldau.admin.TopicDescription;
 import io.moldau.config.Feature;
 import io.moldau.config.KeyTable;
+import io.moldau.config.RemoteConfig;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.report.Untrusted;
@@ -333,6 +334,14 @@ enum SetupCheck implements Check {
                                     + " keeps out of force",
                             "clients that have used the level may fail there, and it returns whenever Kafka is down",
                             "moldau feature lower " + feature.name());
+                } else if (!older.isEmpty() && feature.equals(Feature.REMOTE)) {
+                    findings.add(
+                            RISK,
+                            feature.name() + " has the stored level " + level
+                                    + ", which the lack of a bucket on broker " + some(older) + " keeps out of force",
+                            "no topic can be tiered, and tiered ones upload nothing",
+                            "start every broker with this release, " + RemoteConfig.ENABLE + "=true and the same "
+                                    + RemoteConfig.URL + ", or moldau feature lower " + feature.name());
                 } else if (!older.isEmpty()) {
                     findings.add(
                             RISK,
