@@ -6,6 +6,9 @@ import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.upload.UploadDuties;
+import io.moldau.broker.tier.upload.UploadMeter;
+import io.moldau.broker.tier.upload.UploadTurns;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.List;
 final class TierGraph implements Part {
     private final BrokerContext broker;
     private final TierPorts ports;
+    private final UploadDuties uploads;
     private final List<TierShard> shards = new ArrayList<>();
 
     TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
@@ -31,6 +35,7 @@ final class TierGraph implements Part {
                 broker.ports().random(),
                 broker.jobs(),
                 broker.ports().alarms());
+        this.uploads = new UploadDuties(new UploadTurns(broker.loop(), ports.clock(), ports.config()), UploadMeter.NONE);
         replication.observe(loop -> {
             TierShard shard = new TierShard(ports, loop, this::duties);
             shards.add(shard);
@@ -40,6 +45,7 @@ final class TierGraph implements Part {
 
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
+        duties.addAll(uploads.of(replica));
         return duties;
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.broker.log.segment.AbortedTransaction;
 import io.moldau.broker.log.segment.BatchCursor;
 import io.moldau.broker.log.segment.ColdRead;
 import io.moldau.broker.log.segment.LogSlice;
+import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.Segment;
 import io.moldau.broker.log.segment.SegmentRange;
 import io.moldau.config.RecordFormats;
@@ -362,6 +363,16 @@ public final class Log {
      */
     public List<AbortedTransaction> abortedTransactions(long fromOffset, LogSlice slice) {
         return reader.aborted(fromOffset, slice);
+    }
+
+    /**
+     * The aborted transactions that have records or their marker in a range; all of them if it ends at or below the last
+     * stable offset.
+     *
+     * @throws ApiException the {@link Quarantine}'s error if an index of aborted transactions is damaged
+     */
+    public List<AbortedTransaction> abortedTransactions(OffsetRange range) {
+        return reader.aborted(range.start(), range::end);
     }
 
     /** The first record whose timestamp is at least {@code timestamp}, or null. May wait for the disk. */

@@ -361,6 +361,18 @@ final class LogReader {
         if (slice.isEmpty()) {
             return List.of();
         }
+        return aborted(fromOffset, () -> segments.get(Math.max(0, segments.floor(slice.baseOffset())))
+                .offsetBoundAt(slice.position() + slice.sizeInBytes()));
+    }
+
+    /** Finds an offset, perhaps in an index. */
+    interface Bound {
+        long offset() throws IOException;
+    }
+
+    /** The aborted transactions that begin below a bound, and do not end below {@code fromOffset}. */
+    List<AbortedTransaction> aborted(long fromOffset, Bound end) {
+        context.requireOpen();
         for (OffsetRange damaged : quarantine.damaged()) {
             // The index of a missing segment is missing as well, and may have listed a transaction of this slice.
             if (damaged.end() > fromOffset
@@ -369,9 +381,7 @@ final class LogReader {
             }
         }
         try {
-            Segment segment = segments.get(Math.max(0, segments.floor(slice.baseOffset())));
-            return segments.abortedTransactions(
-                    fromOffset, segment.offsetBoundAt(slice.position() + slice.sizeInBytes()));
+            return segments.abortedTransactions(fromOffset, end.offset());
         } catch (CorruptSegmentException | IOException e) {
             throw failureFrom(fromOffset, e);
         } finally {

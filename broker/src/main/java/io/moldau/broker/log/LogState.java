@@ -178,6 +178,7 @@ final class LogState {
         segments.add(createSegment(baseOffset, limits, nowMs));
         // Up to the next record, not to the last one: the cleaner only takes segments below the recovery point.
         durability.flush(baseOffset);
+        tier.rolled();
         LOG.debug("{} rolled at offset {}", context.partition(), baseOffset);
     }
 

@@ -28,6 +28,8 @@ public final class LogTier {
     private long uploadedEnd = UNKNOWN;
     private @Nullable Supplier<@Nullable RemoteLog> remote;
 
+    private Runnable onRoll = () -> {};
+
     /** The last change of the file. Changes run in the order of their calls. */
     private @Nullable CompletableFuture<Boolean> lastChange;
 
@@ -54,6 +56,15 @@ public final class LogTier {
 
     public void setUploadedEnd(long offset) {
         uploadedEnd = offset;
+    }
+
+    /** Sets the listener that runs in the middle of each roll; it must not use the log. */
+    public void onRoll(Runnable listener) {
+        onRoll = listener;
+    }
+
+    void rolled() {
+        onRoll.run();
     }
 
     /** Connects the log with the bucket. The source is asked whenever a request needs the bucket. */

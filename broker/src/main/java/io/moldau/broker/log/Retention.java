@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One round of retention over a log: decides segment by segment, oldest first, what may be deleted. Used once. */
-final class Retention {
+public final class Retention {
     private final TopicConfig.Retention rules;
     private final long logStartOffset;
     private final long highWatermark;
@@ -19,11 +19,18 @@ final class Retention {
     /** Bytes beyond the topic's limit, not counting the segments already visited. */
     private long excessBytes;
 
+    /** Whether a segment that was explained is kept, and when the age of all of them permits their deletion. */
+    private boolean isBehind;
+
+    private long dueMs = -1;
+
     /**
+     * Begins a round.
+     *
      * @param highWatermark no segment that reaches beyond it is deleted for age or size
      * @param totalBytes of all segments
      */
-    Retention(TopicConfig.Retention rules, long logStartOffset, long highWatermark, long nowMs, long totalBytes) {
+    public Retention(TopicConfig.Retention rules, long logStartOffset, long highWatermark, long nowMs, long totalBytes) {
         this.rules = rules;
         this.logStartOffset = logStartOffset;
         this.highWatermark = highWatermark;
@@ -48,29 +55,46 @@ final class Retention {
     /** The decision for every segment, including those after the first retained one. */
     List<SegmentRetention> explain(SegmentList segments, BatchCursor cursor) throws IOException {
         List<SegmentRetention> decisions = new ArrayList<>(segments.size());
-        boolean isBehind = false;
-        long dueMs = -1;
         for (int i = 0; i < segments.size(); i++) {
             Segment segment = segments.get(i);
-            long maxTimestampMs = maxTimestamp(segment, cursor);
-            long ageStartMs = ageStartMs(maxTimestampMs, segment.lastAppendMs());
-            long bytesUntilDue = dependsOnSize() ? Math.max(0, segment.sizeInBytes() - excessBytes) : -1;
-            Reason reason = decide(segments, i, maxTimestampMs);
-            if (dependsOnAge()) {
-                dueMs = Math.max(dueMs, ageStartMs + rules.maxAgeMs());
-            }
-            decisions.add(new SegmentRetention(
+            decisions.add(explain(
                     segment.baseOffset(),
                     segment.endOffset(),
                     segment.sizeInBytes(),
-                    maxTimestampMs,
-                    ageStartMs,
-                    isBehind && reason.isDeletable() ? Reason.BEHIND_OLDER : reason,
-                    dueMs,
-                    bytesUntilDue));
-            isBehind |= !reason.isDeletable();
+                    maxTimestamp(segment, cursor),
+                    segment.lastAppendMs(),
+                    isEmptyActive(segments, i)));
         }
         return decisions;
+    }
+
+    /**
+     * The decision for the next segment, which is sealed.
+     *
+     * @param endOffset exclusive
+     * @param maxTimestampMs the largest timestamp of its records, or -1
+     */
+    public SegmentRetention explainNext(
+            long baseOffset, long endOffset, int sizeInBytes, long maxTimestampMs, long lastAppendMs) {
+        return explain(baseOffset, endOffset, sizeInBytes, maxTimestampMs, lastAppendMs, false);
+    }
+
+    private SegmentRetention explain(
+            long baseOffset, long endOffset, int sizeInBytes, long maxTimestampMs, long lastAppendMs, boolean isEmpty) {
+        long ageStartMs = ageStartMs(maxTimestampMs, lastAppendMs);
+        long bytesUntilDue = dependsOnSize() ? Math.max(0, sizeInBytes - excessBytes) : -1;
+        Reason own = isEmpty ? Reason.EMPTY : decide(endOffset, sizeInBytes, maxTimestampMs, lastAppendMs);
+        Reason reason = isBehind && own.isDeletable() ? Reason.BEHIND_OLDER : own;
+        isBehind |= !own.isDeletable();
+        if (dependsOnAge()) {
+            dueMs = Math.max(dueMs, ageStartMs + rules.maxAgeMs());
+        }
+        return new SegmentRetention(
+                baseOffset, endOffset, sizeInBytes, maxTimestampMs, ageStartMs, reason, dueMs, bytesUntilDue);
+    }
+
+    private static boolean isEmptyActive(SegmentList segments, int index) {
+        return segments.get(index).sizeInBytes() == 0 && segments.after(index) == null;
     }
 
     private static long maxTimestamp(Segment segment, BatchCursor cursor) throws IOException {
@@ -79,7 +103,7 @@ final class Retention {
 
     private Reason decide(SegmentList segments, int index, long maxTimestampMs) {
         Segment segment = segments.get(index);
-        return segment.sizeInBytes() == 0 && segments.after(index) == null
+        return isEmptyActive(segments, index)
                 ? Reason.EMPTY
                 : decide(segment.endOffset(), segment.sizeInBytes(), maxTimestampMs, segment.lastAppendMs());
     }

@@ -19,6 +19,11 @@ public interface Duty {
     @Nullable
     CompletableFuture<?> step();
 
+    /** Whether the last {@link #step} began none although one is due. The duty's last failure then still counts. */
+    default boolean isWaiting() {
+        return false;
+    }
+
     /** The replica has another role, or is no longer tiered. A step may be running, and has to notice. */
     default void onChange() {}
 }

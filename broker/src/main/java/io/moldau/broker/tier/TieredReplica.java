@@ -37,6 +37,7 @@ public final class TieredReplica implements RemoteLog {
     private final Partition partition;
     private final RemotePartition objects;
     private final TierPorts ports;
+    private final ManifestKeeper manifests = new ManifestKeeper(this);
     private final Map<Duty, Failure> failures = new LinkedHashMap<>(0);
     private List<Duty> duties = List.of();
     private int next;
@@ -63,6 +64,10 @@ public final class TieredReplica implements RemoteLog {
 
     public RemotePartition objects() {
         return objects;
+    }
+
+    public ManifestKeeper manifests() {
+        return manifests;
     }
 
     public TierPorts ports() {
@@ -120,7 +125,9 @@ public final class TieredReplica implements RemoteLog {
             step = CompletableFuture.failedFuture(e);
         }
         if (step == null) {
-            failures.remove(duty);
+            if (!duty.isWaiting()) {
+                failures.remove(duty);
+            }
             return;
         }
         busy = true;

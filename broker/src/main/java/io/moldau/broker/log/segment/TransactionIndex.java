@@ -114,15 +114,20 @@ public final class TransactionIndex {
         complete = true;
     }
 
+    /** The content of an index file with these transactions. */
+    public static byte[] format(List<AbortedTransaction> transactions) {
+        ByteBuffer content = ByteBuffer.allocate(transactions.size() * ENTRY_BYTES);
+        transactions.forEach(each -> content.putShort(VERSION)
+                .putLong(each.producerId())
+                .putLong(each.firstOffset())
+                .putLong(each.lastOffset())
+                .putLong(each.lastStableOffset()));
+        return content.array();
+    }
+
     /** Adds a transaction whose marker is after those of all others. */
     public void append(AbortedTransaction transaction) throws IOException {
-        ByteBuffer entry = ByteBuffer.allocate(ENTRY_BYTES)
-                .putShort(VERSION)
-                .putLong(transaction.producerId())
-                .putLong(transaction.firstOffset())
-                .putLong(transaction.lastOffset())
-                .putLong(transaction.lastStableOffset())
-                .flip();
+        ByteBuffer entry = ByteBuffer.wrap(format(List.of(transaction)));
         mayExist = true;
         file.file().write(entry, (long) entries * ENTRY_BYTES);
         entries++;

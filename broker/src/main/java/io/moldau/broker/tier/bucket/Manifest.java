@@ -1,6 +1,7 @@
 package io.moldau.broker.tier.bucket;
 
 import io.moldau.broker.log.checkpoint.EpochStart;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,6 +21,7 @@ import java.util.List;
  * @param epochs the leader epochs of these records
  * @param pages the older segments
  * @param segments the latest ones
+ * @param setAside segments that are no part of the partition; no reader gets them
  */
 public record Manifest(
         int version,
@@ -31,12 +33,72 @@ public record Manifest(
         long endOffset,
         List<EpochStart> epochs,
         List<ManifestPage> pages,
-        List<RemoteSegment> segments) {
+        List<RemoteSegment> segments,
+        List<SetAside> setAside) {
 
     public static final int VERSION = 1;
 
     /** The segments have all records that were written. */
     public static final String WHOLE = "whole";
+
+    /**
+     * Segments that a leader has replaced, because its log had other records there, or none.
+     *
+     * @param sinceMs when it did so
+     * @param epochs the leader epochs of their records, and of those before them
+     */
+    public record SetAside(long sinceMs, List<EpochStart> epochs, ManifestPage page) {}
+
+    /** With nothing set aside. */
+    public Manifest(
+            int version,
+            String kind,
+            String clusterId,
+            long generation,
+            int leaderEpoch,
+            long startOffset,
+            long endOffset,
+            List<EpochStart> epochs,
+            List<ManifestPage> pages,
+            List<RemoteSegment> segments) {
+        this(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, pages, segments, List.of());
+    }
+
+    /** Stands for a manifest that the bucket does not have yet: its generation is 0. */
+    public static Manifest empty(String clusterId, long offset) {
+        return new Manifest(VERSION, WHOLE, clusterId, 0, -1, offset, offset, List.of(), List.of(), List.of());
+    }
+
+    /** The same content in the next generation. */
+    public Manifest next(String writerClusterId, int writerEpoch) {
+        return new Manifest(VERSION, kind, writerClusterId, generation + 1, writerEpoch, startOffset, endOffset, epochs, pages, segments, setAside);
+    }
+
+    /**
+     * With other bounds.
+     *
+     * @param all leader epochs, of which it keeps those between the bounds
+     */
+    public Manifest withOffsets(long start, long end, List<EpochStart> all) {
+        List<EpochStart> within = new ArrayList<>();
+        for (EpochStart each : all) {
+            if (each.startOffset() <= start) {
+                within.clear();
+            }
+            if (Math.max(start, each.startOffset()) < end) {
+                within.add(new EpochStart(each.epoch(), Math.max(start, each.startOffset())));
+            }
+        }
+        return new Manifest(version, kind, clusterId, generation, leaderEpoch, start, end, List.copyOf(within), pages, segments, setAside);
+    }
+
+    public Manifest withSegments(List<ManifestPage> older, List<RemoteSegment> latest) {
+        return new Manifest(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, List.copyOf(older), List.copyOf(latest), setAside);
+    }
+
+    public Manifest withSetAside(List<SetAside> all) {
+        return new Manifest(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, pages, segments, List.copyOf(all));
+    }
 
     /** The bytes of the records in all segments. */
     public long sizeInBytes() {

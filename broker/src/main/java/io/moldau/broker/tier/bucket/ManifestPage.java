@@ -16,4 +16,15 @@ public record ManifestPage(
 
     /** What the object holds. */
     public record Content(int version, List<RemoteSegment> segments) {}
+
+    /** Describes consecutive segments, at least one. */
+    public static ManifestPage of(String name, List<RemoteSegment> segments) {
+        return new ManifestPage(
+                name,
+                segments.get(0).baseOffset(),
+                segments.get(segments.size() - 1).endOffset(),
+                segments.size(),
+                segments.stream().mapToLong(RemoteSegment::sizeInBytes).sum(),
+                segments.stream().mapToLong(RemoteSegment::maxTimestampMs).max().orElseThrow());
+    }
 }

@@ -1,10 +1,13 @@
 package io.moldau.broker.tier.bucket;
 
+import io.moldau.broker.log.segment.SegmentFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,5 +75,59 @@ public record RemotePartition(Bucket bucket, String directory) {
                         .filter(segment -> segment.endOffset() > offset)
                         .findFirst()
                         .orElse(null));
+    }
+
+    /** The segments of pages, in their order. Reads one page after the other. */
+    public CompletableFuture<List<RemoteSegment>> segmentsOf(List<ManifestPage> pages) {
+        CompletableFuture<List<RemoteSegment>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (ManifestPage page : pages) {
+            all = all.thenCompose(before -> segmentsOf(page).thenApply(more -> {
+                before.addAll(more);
+                return before;
+            }));
+        }
+        return all;
+    }
+
+    /** All segments of the partition, oldest first. */
+    public CompletableFuture<List<RemoteSegment>> allSegments(Manifest manifest) {
+        return segmentsOf(manifest.pages())
+                .thenApply(older -> Stream.concat(older.stream(), manifest.segments().stream()).toList());
+    }
+
+    /** Stores the page of consecutive segments, at least one. It counts once a manifest lists it. */
+    public CompletableFuture<ManifestPage> putPage(String name, List<RemoteSegment> segments) {
+        byte[] bytes = BucketJson.write(new ManifestPage.Content(Manifest.VERSION, segments));
+        return bucket.call(store -> store.put(key(name), bytes)).thenApply(stored -> ManifestPage.of(name, segments));
+    }
+
+    /** The keys of all objects of a segment. */
+    public List<String> keysOf(RemoteSegment segment) {
+        return Stream.concat(SegmentFiles.SEGMENT_SUFFIXES.stream(), Stream.of(SegmentFiles.SNAPSHOT))
+                .filter(suffix -> segment.aborted() > 0 || !suffix.equals(SegmentFiles.TXN_INDEX))
+                .map(suffix -> key(segment, suffix))
+                .toList();
+    }
+
+    /** The keys of the objects in the directory, from all pages of its listing. */
+    public CompletableFuture<List<String>> listAll() {
+        var all = new CompletableFuture<List<String>>();
+        list(null, new ArrayList<>(), all);
+        return all;
+    }
+
+    private void list(@Nullable String from, List<String> keys, CompletableFuture<List<String>> all) {
+        var unused = bucket.call(store -> store.list(directory, false, from)).whenComplete((page, error) -> {
+            if (error != null) {
+                all.completeExceptionally(error);
+                return;
+            }
+            page.objects().forEach(object -> keys.add(object.key()));
+            if (page.next() == null) {
+                all.complete(keys);
+            } else {
+                list(page.next(), keys, all);
+            }
+        });
     }
 }

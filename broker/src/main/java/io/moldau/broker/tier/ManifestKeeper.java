@@ -1,0 +1,152 @@
+package io.moldau.broker.tier;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.moldau.broker.partition.Role;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.controller.store.raft.RaftStorage.Stored;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the manifest for one replica, and remembers its head. On the partition's loop. Only the running step
+ * of a {@link Duty} may send a request through it, so no two overlap.
+ */
+public final class ManifestKeeper {
+    private static final int NO_CLAIM = -1;
+
+    private final TieredReplica replica;
+    private RemotePartition.@Nullable Stored stored;
+
+    /** The leader epoch in which {@link #stored} was found to agree with the log. */
+    private int claimEpoch = NO_CLAIM;
+
+    ManifestKeeper(TieredReplica replica) {
+        this.replica = replica;
+    }
+
+    /** The manifest that was last read or written; null if there was none. */
+    public @Nullable Manifest known() {
+        return stored == null ? null : stored.manifest();
+    }
+
+    /**
+     * The manifest that this leader has claimed in its epoch; null without a claim. Its generation is 0 if the bucket has
+     * none yet.
+     */
+    public @Nullable Manifest claimed() {
+        if (claimEpoch == NO_CLAIM || claimEpoch != leaderEpoch()) {
+            return null;
+        }
+        return stored != null
+                ? stored.manifest()
+                : Manifest.empty(replica.ports().clusterId(), replica.log().logStartOffset());
+    }
+
+    /** Notes that the known manifest, or its absence, agrees with the log of the leader in this epoch. */
+    public void claim(int epoch) {
+        claimEpoch = epoch;
+    }
+
+    /** Ends the claim. The next one reads the manifest, and writes a generation that no earlier write can follow. */
+    public void release() {
+        claimEpoch = NO_CLAIM;
+    }
+
+    /** The replica's epoch if it leads; otherwise −1. */
+    public int leaderEpoch() {
+        return !replica.hasEnded() && replica.partition().role() instanceof Role.Leader leader
+                ? leader.leaderEpoch()
+                : NO_CLAIM;
+    }
+
+    /** Reads the manifest; null if the bucket has none. Another one than the known ends the claim. */
+    public CompletableFuture<@Nullable Manifest> read() {
+        return replica.objects().manifest().thenApply(found -> {
+            if (!Objects.equals(found == null ? null : found.manifest(), known())) {
+                release();
+            }
+            stored = found;
+            return known();
+        });
+    }
+
+    /**
+     * Replaces the known manifest, unless it belongs to a later leader or to another cluster. A failure ends the claim;
+     * the write may take effect all the same, until another one has.
+     *
+     * @param changed has the generation of {@link #known()}, or 0 without one
+     * @return the stored manifest: {@code changed} in the next generation, with this cluster and this leader's epoch
+     */
+    public CompletableFuture<Manifest> write(Manifest changed) {
+        String obstacle = obstacle();
+        return obstacle == null ? takeOver(changed) : refuse(obstacle);
+    }
+
+    /** Why this replica must leave the known manifest alone, or null. */
+    public @Nullable String obstacle() {
+        Manifest known = known();
+        if (known != null && !known.clusterId().equals(replica.ports().clusterId())) {
+            return "it belongs to the cluster " + known.clusterId();
+        } else if (known != null && known.leaderEpoch() > leaderEpoch()) {
+            return "the leader of epoch " + known.leaderEpoch() + " has claimed it";
+        }
+        return null;
+    }
+
+    /** Like {@link #write}, whoever has written the known manifest. */
+    public CompletableFuture<Manifest> takeOver(Manifest changed) {
+        int epoch = leaderEpoch();
+        if (epoch == NO_CLAIM) {
+            return refuse("this replica does not lead");
+        } else if (changed.generation() != (stored == null ? 0 : stored.manifest().generation())) {
+            return refuse("it has changed meanwhile");
+        }
+        Manifest next = changed.next(replica.ports().clusterId(), epoch);
+        String version = stored == null ? ObjectStore.ABSENT : stored.version();
+        int claim = claimEpoch;
+        release();
+        return replica.objects()
+                .bucket()
+                .call(store -> store.putIf(key(), BucketJson.write(next), version))
+                .handle((written, error) -> written == null ? settle(next, error) : remember(next, written))
+                .thenCompose(settled -> settled)
+                .thenApply(written -> {
+                    claimEpoch = claim;
+                    if (claimed() != null) {
+                        replica.log().tier().setUploadedEnd(written.endOffset());
+                    }
+                    return written;
+                });
+    }
+
+    private CompletableFuture<Manifest> remember(Manifest written, String version) {
+        stored = new RemotePartition.Stored(written, version);
+        return completedFuture(written);
+    }
+
+    /** The answer may be lost, or refuse a repetition of the very write that has succeeded. */
+    private CompletableFuture<Manifest> settle(Manifest sent, @Nullable Throwable error) {
+        return read().thenCompose(found -> {
+            if (sent.equals(found)) {
+                return completedFuture(sent);
+            }
+            return error == null ? refuse("it has changed meanwhile") : failedFuture(error);
+        });
+    }
+
+    private CompletableFuture<Manifest> refuse(String reason) {
+        release();
+        return failedFuture(new IOException(key() + " is not written: " + reason));
+    }
+
+    private String key() {
+        return replica.objects().key(RemotePartition.MANIFEST);
+    }
+}

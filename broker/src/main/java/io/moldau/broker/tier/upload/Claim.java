@@ -1,0 +1,199 @@
+package io.moldau.broker.tier.upload;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.checkpoint.EpochStart;
+import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.tier.Duty;
+import io.moldau.broker.tier.ManifestKeeper;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.ManifestPage;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.config.RemoteConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader's first step in the bucket, and its first after a failure there: makes the manifest agree with the log, and
+ * writes it with the leader's epoch. No former leader and no earlier request can change it afterwards.
+ */
+final class Claim implements Duty {
+    private static final Logger LOG = LoggerFactory.getLogger(Claim.class);
+
+    private final TieredReplica replica;
+    private final ManifestKeeper manifests;
+    private final Log log;
+    private final Orphans orphans;
+
+    /** The epoch in which the manifest was last read. */
+    private int readEpoch = -1;
+
+    Claim(TieredReplica replica, Orphans orphans) {
+        this.replica = replica;
+        this.manifests = replica.manifests();
+        this.log = replica.log();
+        this.orphans = orphans;
+    }
+
+    @Override
+    public String name() {
+        return "claiming the manifest";
+    }
+
+    @Override
+    public @Nullable CompletableFuture<?> step() {
+        int epoch = manifests.leaderEpoch();
+        if (!Tiering.isInCharge(replica)) {
+            manifests.release();
+            return null;
+        } else if (manifests.claimed() != null || (readEpoch == epoch && awaitsRestore(manifests.known()))) {
+            return null;
+        }
+        return manifests.read().thenCompose(found -> {
+            readEpoch = epoch;
+            if (!stillLeads(epoch) || awaitsRestore(found)) {
+                return completedFuture(null);
+            }
+            return (found == null ? withoutManifest() : claim(found, epoch)).thenAccept(end -> {
+                if (stillLeads(epoch)) {
+                    manifests.claim(epoch);
+                    log.tier().setUploadedEnd(end);
+                }
+            });
+        });
+    }
+
+    private boolean stillLeads(int epoch) {
+        return manifests.leaderEpoch() == epoch && Tiering.isInCharge(replica);
+    }
+
+    /** An empty log has no lineage that could win. */
+    private boolean awaitsRestore(@Nullable Manifest manifest) {
+        return manifest != null && log.logStartOffset() == log.endOffset() && manifest.endOffset() > log.endOffset();
+    }
+
+    /** The first upload creates the manifest. Completes with the bucket's end. */
+    private CompletableFuture<Long> withoutManifest() {
+        return log.tier().hasRemoteRecords() ? lacks(log.logStartOffset()) : completedFuture(log.logStartOffset());
+    }
+
+    /** Completes with the bucket's end. */
+    private CompletableFuture<Long> claim(Manifest found, int epoch) {
+        String obstacle = manifests.obstacle();
+        if (obstacle != null) {
+            return failedFuture(new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
+        }
+        long common = Lineage.commonEnd(log, found);
+        // A former leader has deleted records. Those that this log has got since then at the same offsets are others.
+        log.advanceLogStartOffset(Math.min(found.startOffset(), common));
+        return agree(found, common)
+                .thenCompose(agreed -> stillLeads(epoch)
+                        ? manifests.write(agreed)
+                        : failedFuture(new IOException("the leader has changed")))
+                .thenApply(written -> {
+                    orphans.onClaim();
+                    return written.endOffset();
+                });
+    }
+
+    /** The manifest with only this log's records, from the log's start or below up to at least its first segment. */
+    private CompletableFuture<Manifest> agree(Manifest found, long common) {
+        long start = log.logStartOffset();
+        long end = Math.max(start, common);
+        if (end < log.localStartOffset()) {
+            return revive(found, end);
+        } else if (common >= found.endOffset()) {
+            return completedFuture(found);
+        }
+        return replica.objects().allSegments(found).thenCompose(all -> {
+            // Nothing is kept below the start: the next upload begins with the batch that has it.
+            List<RemoteSegment> kept = new ArrayList<>(common <= start ? List.of() : below(all, common));
+            List<RemoteSegment> diverged = all.stream().filter(each -> each.endOffset() > end).toList();
+            CompletableFuture<?> cut = common > start && !diverged.isEmpty() && diverged.get(0).baseOffset() < common
+                    ? new SegmentCopy(replica, found).cut(diverged.get(0), common).thenAccept(kept::add)
+                    : completedFuture(null);
+            long keptStart = common <= start ? start : found.startOffset();
+            return cut.thenCompose(done -> setAside(found, diverged, common))
+                    .thenApply(next -> listing(next, kept, common <= start ? -1 : common).withOffsets(keptStart, end, found.epochs()));
+        });
+    }
+
+    /**
+     * For a log whose own records an earlier leader has set aside, after they had left this disk: puts them back. They
+     * include the whole segment in which the lineages part.
+     */
+    private CompletableFuture<Manifest> revive(Manifest found, long common) {
+        List<EpochStart> epochs = log.epochs().entries();
+        ToLongFunction<Manifest.SetAside> reach = each -> Lineage.commonEnd(epochs, each.epochs(), Math.min(log.endOffset(), each.page().endOffset()));
+        Manifest.SetAside own = found.setAside().stream()
+                .filter(each -> each.page().baseOffset() <= common && reach.applyAsLong(each) > common)
+                .max(Comparator.comparingLong(reach))
+                .orElse(null);
+        if (own == null) {
+            return lacks(common);
+        }
+        long border = own.page().baseOffset();
+        RemotePartition objects = replica.objects();
+        return objects.allSegments(found).thenCompose(all -> objects.segmentsOf(own.page()).thenCompose(revived -> {
+            List<RemoteSegment> kept = new ArrayList<>(below(all, border));
+            long start = Math.max(found.startOffset(), log.logStartOffset());
+            if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
+                return lacks(common);
+            }
+            List<RemoteSegment> others = all.subList(kept.size(), all.size());
+            kept.addAll(revived);
+            List<Manifest.SetAside> rest = found.setAside().stream().filter(each -> !each.equals(own)).toList();
+            // Stored on its own, so that the next round finds the pages and compares again.
+            return setAside(found.withSetAside(rest), others, common)
+                    .thenCompose(next -> manifests.write(listing(next, kept, border)
+                            .withOffsets(Math.min(start, log.logStartOffset()), own.page().endOffset(), own.epochs())))
+                    .thenCompose(written -> agree(written, reach.applyAsLong(own)));
+        }));
+    }
+
+    private static List<RemoteSegment> below(List<RemoteSegment> segments, long offset) {
+        return segments.stream().filter(each -> each.endOffset() <= offset).toList();
+    }
+
+    /** With these segments, which begin as the manifest's own do; its pages stay as far as they have only those. */
+    private static Manifest listing(Manifest manifest, List<RemoteSegment> segments, long unchangedEnd) {
+        List<ManifestPage> pages = manifest.pages().stream().filter(page -> page.endOffset() <= unchangedEnd).toList();
+        int paged = pages.stream().mapToInt(ManifestPage::segments).sum();
+        return manifest.withSegments(pages, segments.subList(paged, segments.size()));
+    }
+
+    private CompletableFuture<Manifest> setAside(Manifest found, List<RemoteSegment> diverged, long common) {
+        if (diverged.isEmpty()) {
+            return completedFuture(found);
+        }
+        return replica.objects().putPage(ObjectNames.page(found, replica.ports().random()), diverged).thenApply(page -> {
+            LOG.warn(
+                    "{}: the leader does not have the bucket's records from offset {} to {}, as after an unclean election."
+                            + " They are set aside in {} until retention passes them",
+                    log.partition(),
+                    Math.max(common, page.baseOffset()),
+                    page.endOffset() - 1,
+                    replica.objects().key(page.name()));
+            List<Manifest.SetAside> all = new ArrayList<>(found.setAside());
+            all.add(new Manifest.SetAside(replica.ports().clock().wallMs(), found.epochs(), page));
+            return found.withSetAside(all);
+        });
+    }
+
+    private <T> CompletableFuture<T> lacks(long offset) {
+        long localStart = log.localStartOffset();
+        return failedFuture(new IOException(replica.ports().store().name() + " lacks " + new OffsetRange(offset, localStart)
+                + ", which have left the disk. Check " + RemoteConfig.URL + "; if they are lost, delete the records before offset " + localStart));
+    }
+}

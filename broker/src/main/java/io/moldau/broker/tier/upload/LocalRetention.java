@@ -1,0 +1,161 @@
+package io.moldau.broker.tier.upload;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.segment.Segment;
+import io.moldau.broker.tier.Duty;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.TopicTiering;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Deletes a replica's segments that are beyond the topic's local limits, once a manifest proves their upload. */
+final class LocalRetention implements Duty {
+    /** A follower that waits for an upload reads the manifest after doubling pauses, up to this many passes. */
+    private static final int MAX_PAUSE_PASSES = 120;
+
+    private final TieredReplica replica;
+    private final Log log;
+    private final Wakeup wakeup;
+
+    /** The end of the segments that were due at the last read, and the pause after it on the monotonic clock. */
+    private long askedEnd = -1;
+
+    private long pauseMs;
+    private long pausedUntilMs;
+
+    private record Local(long endOffset, int sizeInBytes, long ageStartMs) {
+        /** A timestamp in the future must not keep a segment, and all after it, on the disk. */
+        static Local of(Segment segment) {
+            long timestamp = segment.knownMaxTimestamp();
+            return new Local(
+                    segment.endOffset(),
+                    segment.sizeInBytes(),
+                    timestamp < 0 ? segment.lastAppendMs() : Math.min(timestamp, segment.lastAppendMs()));
+        }
+    }
+
+    LocalRetention(TieredReplica replica) {
+        this.replica = replica;
+        this.log = replica.log();
+        this.wakeup = new Wakeup(replica);
+    }
+
+    @Override
+    public String name() {
+        return "deleting uploaded segments";
+    }
+
+    @Override
+    public @Nullable CompletableFuture<?> step() {
+        if (!Tiering.isOn(replica)) {
+            return null;
+        }
+        List<Local> segments = log.describeSegments(Local::of);
+        long firstEnd = segments.get(0).endOffset();
+        long dueEnd = dueEnd(segments);
+        if (dueEnd < firstEnd) {
+            sealIfIdle(segments);
+            return null;
+        } else if (firstEnd > Math.min(log.highWatermark(), log.recoveryPoint()) || !isWorthReading(firstEnd, dueEnd)) {
+            return null;
+        }
+        int truncations = log.integrity().truncations();
+        return replica.manifests().read().thenCompose(manifest -> {
+            pause(dueEnd);
+            return manifest != null && Tiering.isOn(replica) && truncations == log.integrity().truncations()
+                    ? deleteProven(manifest, dueEnd)
+                    : completedFuture(0);
+        });
+    }
+
+    /** The end of the oldest sealed segments that are beyond a limit; -1 if there are none. */
+    private long dueEnd(List<Local> segments) {
+        TopicTiering limits = TopicTiering.of(log.config());
+        long nowMs = replica.ports().clock().wallMs();
+        long restBytes = log.sizeInBytes();
+        long end = -1;
+        for (Local each : segments.subList(0, segments.size() - 1)) {
+            restBytes -= each.sizeInBytes();
+            boolean old = limits.localMaxAgeMs() >= 0 && nowMs - each.ageStartMs() > limits.localMaxAgeMs();
+            if (!old && (limits.localMaxBytes() < 0 || restBytes < limits.localMaxBytes())) {
+                break;
+            }
+            end = each.endOffset();
+        }
+        return end;
+    }
+
+    /** The last records of an idle partition leave the disk as well. */
+    private void sealIfIdle(List<Local> segments) {
+        TopicTiering limits = TopicTiering.of(log.config());
+        long idleMs = replica.ports().clock().wallMs() - log.lastAppendMs();
+        if (segments.size() == 1
+                && segments.get(0).sizeInBytes() > 0
+                && !limits.copyDisabled()
+                && limits.localMaxAgeMs() >= 0
+                && idleMs > Math.max(limits.localMaxAgeMs(), replica.ports().config().get().intervalMs())) {
+            log.integrity().seal(log.config().segments());
+        }
+    }
+
+    /** A leader knows how far the uploads have come; a follower has to ask. */
+    private boolean isWorthReading(long firstEnd, long dueEnd) {
+        if (replica.manifests().leaderEpoch() >= 0) {
+            Manifest claimed = replica.manifests().claimed();
+            return claimed != null && provenEnd(claimed) >= firstEnd;
+        }
+        return dueEnd != askedEnd || isPauseOver();
+    }
+
+    private boolean isPauseOver() {
+        long leftMs = pausedUntilMs - replica.ports().clock().monotonicMs();
+        if (leftMs > 0) {
+            wakeup.after(leftMs);
+        }
+        return leftMs <= 0;
+    }
+
+    private void pause(long dueEnd) {
+        RemoteConfig config = replica.ports().config().get();
+        long longestMs = Math.min(config.intervalMs(), Integer.MAX_VALUE) * MAX_PAUSE_PASSES;
+        pauseMs = Math.min(longestMs, dueEnd == askedEnd ? 2 * pauseMs : config.retryMs());
+        pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
+        askedEnd = dueEnd;
+    }
+
+    /** The offset up to which a manifest has this log's records from their start; -1 if it has not. */
+    private long provenEnd(Manifest manifest) {
+        return manifest.clusterId().equals(replica.ports().clusterId())
+                        && manifest.segmentCount() > 0
+                        && manifest.startOffset() <= log.logStartOffset()
+                ? Lineage.commonEnd(log, manifest)
+                : -1;
+    }
+
+    private CompletableFuture<Integer> deleteProven(Manifest manifest, long dueEnd) {
+        long provenEnd = provenEnd(manifest);
+        if (provenEnd < 0) {
+            return completedFuture(0);
+        }
+        log.tier().setUploadedEnd(provenEnd);
+        return log.tier().deleteLocalBelow(Math.min(dueEnd, provenEnd), log.config().segments())
+                .thenApply(deleted -> {
+                    if (deleted > 0) {
+                        // The uploads move, so the next ones are near.
+                        pauseMs = Math.min(pauseMs, replica.ports().config().get().retryMs());
+                        pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
+                    }
+                    return deleted;
+                });
+    }
+
+    @Override
+    public void onChange() {
+        askedEnd = -1;
+    }
+}

@@ -1,0 +1,281 @@
+package io.moldau.broker.tier.upload;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.log.LogIntegrity.Sealed;
+import io.moldau.broker.log.Quarantine;
+import io.moldau.broker.log.checkpoint.MalformedFileException;
+import io.moldau.broker.log.checkpoint.WholeFile;
+import io.moldau.broker.log.directory.LogContext;
+import io.moldau.broker.log.disk.Disk;
+import io.moldau.broker.log.disk.DiskFile;
+import io.moldau.broker.log.producer.CorruptSnapshotException;
+import io.moldau.broker.log.producer.ProducerStates;
+import io.moldau.broker.log.segment.AbortedTransaction;
+import io.moldau.broker.log.segment.CorruptSegmentException;
+import io.moldau.broker.log.segment.OffsetRange;
+import io.moldau.broker.log.segment.SegmentFiles;
+import io.moldau.broker.log.segment.TransactionIndex;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Manifest;
+import io.moldau.broker.tier.bucket.RemotePartition;
+import io.moldau.broker.tier.bucket.RemoteSegment;
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the objects of one remote segment, for the successor of a manifest. Changes no manifest. On the partition's
+ * loop; used once.
+ */
+final class SegmentCopy {
+    /** In the partition's directory; a start deletes it if a kill has left it. */
+    private static final String CUT_FILE = "remote-cut" + SegmentFiles.TEMPORARY;
+
+    private final TieredReplica replica;
+    private final RemotePartition objects;
+    private final LogContext context;
+    private final Manifest basis;
+    private final int leaderEpoch;
+
+    /** The segment, once its first object is on the way. */
+    private @Nullable RemoteSegment sent;
+
+    /**
+     * What a remote segment is made of.
+     *
+     * @param position of the first batch in the file
+     * @param offsets the first batch may begin below them
+     * @param snapshot of the producers at their end; null if it has to be built
+     * @param mayLack whether it is no damage if the offsets after the last batch have no records
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Source(
+            long position,
+            long endPosition,
+            OffsetRange offsets,
+            long lastAppendMs,
+            List<AbortedTransaction> aborted,
+            byte @Nullable [] snapshot,
+            Predicate<OffsetRange> mayLack) {}
+
+    SegmentCopy(TieredReplica replica, Manifest basis) {
+        this.replica = replica;
+        this.objects = replica.objects();
+        this.context = replica.log().integrity().context();
+        this.basis = basis;
+        this.leaderEpoch = replica.manifests().leaderEpoch();
+    }
+
+    /** The keys of the objects that may exist. */
+    List<String> sentKeys() {
+        return sent == null ? List.of() : objects.keysOf(sent);
+    }
+
+    /**
+     * Copies a local segment from a batch on, and asks for an audit if it meets damage.
+     *
+     * @param offsets up to the segment's end, which is at most the last stable offset
+     */
+    CompletableFuture<RemoteSegment> upload(Sealed local, long position, OffsetRange offsets) {
+        Log log = replica.log();
+        Quarantine quarantine = log.integrity().quarantine();
+        OffsetRange damaged = quarantine.firstDamaged(offsets.start(), offsets.end());
+        if (damaged != null) {
+            return failedFuture(new IOException(damaged + " are damaged, and wait for a repair"));
+        }
+        List<AbortedTransaction> aborted = log.abortedTransactions(offsets);
+        long lastAppendMs = local.segment().lastAppendMs();
+        Predicate<OffsetRange> mayLack = gap -> log.compaction().mayHaveGaps() || quarantine.isAcceptedGap(gap);
+        String path = local.segment().logPath();
+        return inDirectory(() -> Optional.ofNullable(localSnapshot(offsets.end())))
+                .thenCompose(snapshot -> withFile(path, Disk.Access.READ, file -> copy(file, new Source(
+                        position, local.sizeInBytes(), offsets, lastAppendMs, aborted, snapshot.orElse(null), mayLack))))
+                .whenComplete((segment, error) -> {
+                    if (error != null && isDamage(error.getCause()) && !replica.hasEnded() && log.integrity().isCurrent(local)) {
+                        quarantine.suspect(local.offsets());
+                    }
+                })
+                // Damage is no defect of this process.
+                .exceptionallyCompose(error -> failedFuture(error.getCause() instanceof CorruptSegmentException damage
+                        ? new IOException(damage.getMessage(), damage)
+                        : error))
+                .thenCompose(segment -> log.integrity().isCurrent(local) && !quarantine.isDamaged(offsets)
+                        ? completedFuture(segment)
+                        : failedFuture(new IOException("the segment of " + offsets + " has changed meanwhile")));
+    }
+
+    private boolean isDamage(@Nullable Throwable error) {
+        return sent == null
+                && (error instanceof CorruptSegmentException
+                        || error instanceof FileNotFoundException
+                        || error instanceof EOFException);
+    }
+
+    /** Copies the batches of a remote segment below an offset, by way of a file. */
+    CompletableFuture<RemoteSegment> cut(RemoteSegment whole, long endOffset) {
+        String path = context.directory() + "/" + CUT_FILE;
+        var offsets = new OffsetRange(whole.baseOffset(), endOffset);
+        return abortedOf(whole, endOffset)
+                .thenCompose(aborted -> withFile(path, Disk.Access.WRITE, file -> objects.bucket()
+                        .call(store -> store.download(objects.key(whole, SegmentFiles.LOG), 0, whole.sizeInBytes(), file, 0))
+                        .thenCompose(downloaded -> copy(file, new Source(
+                                0, whole.sizeInBytes(), offsets, whole.lastAppendMs(), aborted, null, gap -> true)))))
+                .whenComplete((segment, error) -> {
+                    if (!context.isClosed()) {
+                        context.deleteLater(List.of(path), 0);
+                    }
+                });
+    }
+
+    /** They stay aborted even if the log has lost their markers. */
+    private CompletableFuture<List<AbortedTransaction>> abortedOf(RemoteSegment segment, long endOffset) {
+        if (segment.aborted() == 0) {
+            return completedFuture(List.of());
+        }
+        return objects.read(objects.key(segment, SegmentFiles.TXN_INDEX)).thenApply(bytes -> {
+            List<AbortedTransaction> all = new ArrayList<>();
+            for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
+                in.position(in.position() + Short.BYTES);
+                all.add(new AbortedTransaction(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+            }
+            all.removeIf(each -> each.firstOffset() >= endOffset);
+            return all;
+        });
+    }
+
+    /** Blocks; null if the file is missing or damaged. */
+    private byte @Nullable [] localSnapshot(long offset) throws IOException {
+        try {
+            ByteBuffer content = WholeFile.read(
+                    context.disk(), SegmentFiles.path(context.directory(), offset, SegmentFiles.SNAPSHOT));
+            new ProducerStates(Integer.MAX_VALUE).restore(content.duplicate());
+            return bytesOf(content);
+        } catch (FileNotFoundException | MalformedFileException | CorruptSnapshotException e) {
+            return null;
+        }
+    }
+
+    private CompletableFuture<RemoteSegment> copy(DiskFile file, Source source) {
+        byte[] snapshot = source.snapshot();
+        if (snapshot != null) {
+            return scan(file, source, null).thenCompose(scan -> send(file, source, scan, snapshot));
+        }
+        return producersAt(source.offsets().start()).thenCompose(producers -> scan(file, source, producers)
+                .thenCompose(scan -> send(file, source, scan, bytesOf(producers.snapshot()))));
+    }
+
+    /** From the remote segment that ends there, or else from the disk. Without either, earlier producers are unknown. */
+    private CompletableFuture<ProducerStates> producersAt(long offset) {
+        return objects.segmentAt(basis, offset - 1)
+                .thenCompose(before -> before != null && before.endOffset() == offset
+                        ? objects.read(objects.key(before, SegmentFiles.SNAPSHOT)).thenApply(Optional::of)
+                        : inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
+                .thenApply(snapshot -> {
+                    var producers = new ProducerStates(context.services().maxProducers());
+                    try {
+                        if (snapshot.isPresent()) {
+                            producers.restore(ByteBuffer.wrap(snapshot.get()));
+                        }
+                    } catch (CorruptSnapshotException e) {
+                        producers.clear();
+                    }
+                    return producers;
+                });
+    }
+
+    private CompletableFuture<SegmentScan> scan(DiskFile file, Source source, @Nullable ProducerStates producers) {
+        var scanned = new CompletableFuture<SegmentScan>();
+        continueScan(new SegmentScan(file, source.position(), source.endPosition(), source.offsets(), producers), scanned);
+        return scanned.thenApply(scan -> {
+            if (!source.mayLack().test(scan.gapAtEnd())) {
+                throw new CorruptSegmentException(String.valueOf(file), source.endPosition(), scan.gapAtEnd() + " are missing");
+            }
+            return scan;
+        });
+    }
+
+    private void continueScan(SegmentScan scan, CompletableFuture<SegmentScan> scanned) {
+        replica.ports().background().run(scan::step, replica.loop(), (more, error) -> {
+            if (error != null) {
+                scanned.completeExceptionally(error);
+            } else if (replica.manifests().leaderEpoch() != leaderEpoch) {
+                scanned.completeExceptionally(new IOException("the leader has changed"));
+            } else if (Boolean.TRUE.equals(more)) {
+                continueScan(scan, scanned);
+            } else {
+                scanned.complete(scan);
+            }
+        });
+    }
+
+    /** Completes when all requests have ended, also after a failure: the file is in use until then. */
+    private CompletableFuture<RemoteSegment> send(DiskFile file, Source source, SegmentScan scan, byte[] snapshot) {
+        RemoteSegment segment = scan.describe(
+                ObjectNames.segment(scan.baseOffset(), basis, replica.ports().random()),
+                source.lastAppendMs(),
+                source.aborted().size());
+        sent = segment;
+        String key = objects.key(segment, SegmentFiles.LOG);
+        return CompletableFuture.allOf(
+                        objects.bucket().call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())),
+                        put(segment, SegmentFiles.OFFSET_INDEX, scan.offsetIndex()),
+                        put(segment, SegmentFiles.TIME_INDEX, scan.timeIndex()),
+                        put(segment, SegmentFiles.SNAPSHOT, snapshot),
+                        source.aborted().isEmpty()
+                                ? completedFuture(null)
+                                : put(segment, SegmentFiles.TXN_INDEX, TransactionIndex.format(source.aborted())))
+                .thenApply(stored -> segment);
+    }
+
+    private CompletableFuture<Void> put(RemoteSegment segment, String suffix, byte[] bytes) {
+        return objects.bucket().call(store -> store.put(objects.key(segment, suffix), bytes));
+    }
+
+    /** An open file stays readable if the log moves or is deleted, so neither has to wait for the store. */
+    private <T> CompletableFuture<T> withFile(String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
+        return inDirectory(() -> context.disk().open(path, access))
+                .thenCompose(file -> completedFuture(file).thenCompose(use).whenComplete((result, error) -> close(file)));
+    }
+
+    /** Off the loop: the last close of a deleted file frees its blocks. */
+    private void close(DiskFile file) {
+        replica.ports().background().run(() -> {
+            file.close();
+            return file;
+        }, replica.loop(), (closed, error) -> {});
+    }
+
+    private <T> CompletableFuture<T> inDirectory(Callable<T> work) {
+        if (context.isClosed()) {
+            return failedFuture(new IOException("the log is closed"));
+        }
+        var done = new CompletableFuture<T>();
+        context.attempt(work, (result, error) -> {
+            if (error == null) {
+                done.complete(requireNonNull(result));
+            } else {
+                done.completeExceptionally(error);
+            }
+        });
+        return done;
+    }
+
+    private static byte[] bytesOf(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return bytes;
+    }
+}

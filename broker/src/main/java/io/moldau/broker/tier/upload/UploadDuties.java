@@ -1,0 +1,19 @@
+package io.moldau.broker.tier.upload;
+
+import io.moldau.broker.tier.Duty;
+import io.moldau.broker.tier.TieredReplica;
+import java.util.List;
+
+/** Creates the duties of this package for the replicas of one broker. Any thread. */
+public record UploadDuties(UploadTurns turns, UploadMeter meter) {
+    /** The duties of one replica, in their order. On its loop. */
+    public List<Duty> of(TieredReplica replica) {
+        var orphans = new Orphans(replica);
+        return List.of(
+                new Claim(replica, orphans),
+                new Uploads(replica, turns, meter),
+                new RemoteRetention(replica, orphans, meter),
+                new LocalRetention(replica),
+                orphans);
+    }
+}
