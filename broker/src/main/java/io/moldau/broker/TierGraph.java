@@ -9,6 +9,8 @@ import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.upload.UploadDuties;
 import io.moldau.broker.tier.upload.UploadMeter;
 import io.moldau.broker.tier.upload.UploadTurns;
+import io.moldau.broker.tier.read.ReadMeter;
+import io.moldau.broker.tier.read.RemoteReaders;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ final class TierGraph implements Part {
     private final BrokerContext broker;
     private final TierPorts ports;
     private final UploadDuties uploads;
+    private final RemoteReaders readers;
     private final List<TierShard> shards = new ArrayList<>();
 
     TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
@@ -36,8 +39,17 @@ final class TierGraph implements Part {
                 broker.jobs(),
                 broker.ports().alarms());
         this.uploads = new UploadDuties(new UploadTurns(broker.loop(), ports.clock(), ports.config()), UploadMeter.NONE);
+        this.readers = new RemoteReaders(
+                ports,
+                broker.ports().readThreads(),
+                ReadMeter.NONE,
+                broker.ports().partitionLoops().size());
         replication.observe(loop -> {
-            TierShard shard = new TierShard(ports, loop, this::duties);
+            var readerOf = readers.on(loop);
+            TierShard shard = new TierShard(ports, loop, replica -> {
+                replica.readWith(() -> readerOf.apply(replica.log(), replica.objects()));
+                return duties(replica);
+            });
             shards.add(shard);
             return shard;
         });

@@ -14,6 +14,8 @@ final class TieredTopic {
             Map.entry("remote.log.manager.task.interval.ms", "100"),
             Map.entry("remote.log.manager.task.retry.backoff.ms", "50"),
             Map.entry("remote.log.manager.task.retry.backoff.max.ms", "1000"),
+            Map.entry("moldau.remote.cache.bytes", "65536"),
+            Map.entry("moldau.remote.cache.chunk.bytes", "1024"),
             Map.entry("log.retention.check.interval.ms", "200"),
             Map.entry("log.segment.delete.delay.ms", "500"));
 

@@ -3,7 +3,10 @@ package io.moldau.broker.log;
 import io.moldau.broker.log.checkpoint.TierFile;
 import io.moldau.broker.log.directory.LogContext;
 import io.moldau.broker.log.segment.SegmentList;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicConfig;
+import io.moldau.protocol.api.ApiException;
+import io.moldau.protocol.api.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -75,6 +78,23 @@ public final class LogTier {
     /** The partition in the bucket; null if this broker has no bucket, or the topic has no id. */
     public @Nullable RemoteLog remote() {
         return remote == null ? null : remote.get();
+    }
+
+    /**
+     * The records below the first segment.
+     *
+     * @throws ApiException KAFKA_STORAGE_ERROR if this broker has no bucket
+     */
+    public RemoteRecords records() {
+        RemoteLog found = remote();
+        if (found == null) {
+            throw new ApiException(
+                    ErrorCode.KAFKA_STORAGE_ERROR,
+                    "only the bucket has offsets " + state.start() + " to " + state.localStart() + " of "
+                            + context.partition() + ", and this broker has none: set " + RemoteConfig.ENABLE + " and "
+                            + RemoteConfig.URL);
+        }
+        return found.records();
     }
 
     /**

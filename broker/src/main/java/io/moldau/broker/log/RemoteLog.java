@@ -19,4 +19,6 @@ public interface RemoteLog {
 
     /** Reads the end of the bucket's records; null if it has none. */
     CompletableFuture<@Nullable Tail> tail();
+
+    RemoteRecords records();
 }

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the offsets that ListOffsets requests. Stateless. */
+/** Finds the offsets that ListOffsets requests, without the bucket. Stateless. */
 final class OffsetLookup {
 
     static final long LATEST = -1;
@@ -35,8 +35,10 @@ final class OffsetLookup {
     static TimestampedOffset find(Log log, long timestamp, long end, int leaderEpoch) {
         if (timestamp == LATEST) {
             return new TimestampedOffset(-1, end, leaderEpoch);
-        } else if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
-            return new TimestampedOffset(-1, log.logStartOffset(), log.epochs().epochFor(log.logStartOffset()));
+        } else if (timestamp == EARLIEST) {
+            return at(log, log.logStartOffset());
+        } else if (timestamp == EARLIEST_LOCAL) {
+            return at(log, log.localStartOffset());
         } else if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
             return NOT_FOUND;
         } else if (timestamp == MAX_TIMESTAMP) {
@@ -55,7 +57,11 @@ final class OffsetLookup {
      * @throws ApiException also OFFSET_NOT_AVAILABLE, if the answer depends on a high watermark that may be stale
      */
     static TimestampedOffset findVisible(Log log, long timestamp, long end, int leaderEpoch, boolean sure) {
-        TimestampedOffset found = find(log, timestamp, end, leaderEpoch);
+        return requireSure(find(log, timestamp, end, leaderEpoch), timestamp, sure);
+    }
+
+    /** See {@link #findVisible}. */
+    static TimestampedOffset requireSure(TimestampedOffset found, long timestamp, boolean sure) {
         if (!sure && (timestamp == LATEST || (timestamp >= 0 && found.equals(NOT_FOUND)))) {
             throw new ApiException(ErrorCode.OFFSET_NOT_AVAILABLE);
         }
@@ -78,7 +84,11 @@ final class OffsetLookup {
                 .toList();
     }
 
-    private static TimestampedOffset visible(@Nullable TimestampedOffset found, long end) {
+    static TimestampedOffset at(Log log, long offset) {
+        return new TimestampedOffset(-1, offset, log.epochs().epochFor(offset));
+    }
+
+    static TimestampedOffset visible(@Nullable TimestampedOffset found, long end) {
         return found == null || found.offset() >= end ? NOT_FOUND : found;
     }
 }

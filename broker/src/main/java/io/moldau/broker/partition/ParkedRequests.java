@@ -91,6 +91,12 @@ final class ParkedRequests {
         replicas.changed();
     }
 
+    /** Wakes the fetches of all consumers: records have come from the bucket. */
+    void wakeReaders() {
+        consumers.wakeAll();
+        committedConsumers.wakeAll();
+    }
+
     /** Wakes every waiting fetch. */
     void wakeFetches() {
         consumers.wakeAll();

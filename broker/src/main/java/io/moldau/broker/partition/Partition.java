@@ -55,7 +55,7 @@ public final class Partition {
                 parked,
                 () -> requireLeader(UNKNOWN_EPOCH),
                 () -> ports.onParked().accept(this));
-        this.reads = new Reads(log, this::role, this::requireLeader, ports.clock());
+        this.reads = new Reads(log, this::role, this::requireLeader, parked, ports.clock());
         this.followerLog = new FollowerLog(log, ports, parked::wakeConsumers, reason -> diverge(reason, onDiverged));
         log.onFlushed(parked.acknowledgements()::flushed);
         log.onStart(parked::changed);

@@ -35,6 +35,12 @@ public record ReadRequest(
         this(reader, offset, currentLeaderEpoch, lastFetchedEpoch, logStartOffset, maxBytes, minOneBatch, true);
     }
 
+    /** The same request for another offset. */
+    ReadRequest at(long other) {
+        return new ReadRequest(
+                reader, other, currentLeaderEpoch, lastFetchedEpoch, logStartOffset, maxBytes, minOneBatch, mayBlock);
+    }
+
     /** A consumer's request to a leader. */
     public ReadRequest(long offset, int currentLeaderEpoch, int lastFetchedEpoch, int maxBytes, boolean minOneBatch) {
         this(Reader.CONSUMER, offset, currentLeaderEpoch, lastFetchedEpoch, UNKNOWN, maxBytes, minOneBatch);

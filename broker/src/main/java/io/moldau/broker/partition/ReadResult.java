@@ -96,6 +96,12 @@ public record ReadResult(
         return empty(error, UNKNOWN, UNKNOWN, null, NO_BROKER, false, Throttle.NONE);
     }
 
+    /** An error that does not end the wait of a fetch, because clients would ask again at once. */
+    static ReadResult failedInTime(ErrorCode error) {
+        LogSlice none = LogSlice.pending(UNKNOWN);
+        return new ReadResult(error, UNKNOWN, UNKNOWN, UNKNOWN, none, List.of(), null, NO_BROKER, false, Throttle.NONE);
+    }
+
     private static ReadResult empty(
             ErrorCode error,
             long highWatermark,
@@ -176,6 +182,6 @@ public record ReadResult(
 
     /** Whether the reader needs this result at once, although it has no records. */
     public boolean isUrgent() {
-        return isError() || isDiverging() || preferredReplica != NO_BROKER;
+        return (isError() && !slice.isPending()) || isDiverging() || preferredReplica != NO_BROKER;
     }
 }

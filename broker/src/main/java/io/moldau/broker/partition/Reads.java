@@ -13,6 +13,7 @@ import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.runtime.Clock;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,14 @@ public final class Reads {
     private final Log log;
     private final Supplier<Role> role;
     private final Leadership leadership;
+    private final ParkedRequests parked;
     private final Clock clock;
 
-    Reads(Log log, Supplier<Role> role, Leadership leadership, Clock clock) {
+    /** Null until a consumer reads below the first segment. */
+    private @Nullable BucketReads bucket;
+
+    Reads(Log log, Supplier<Role> role, Leadership leadership, ParkedRequests parked, Clock clock) {
+        this.parked = parked;
         this.log = log;
         this.role = role;
         this.leadership = leadership;
@@ -49,7 +55,8 @@ public final class Reads {
     }
 
     /**
-     * Reads records that the reader may see. The offset that a follower requests tells the leader its progress.
+     * Reads records that the reader may see. The offset that a follower requests tells the leader its progress. A
+     * consumer gets no records while they come from the bucket; the partition's {@link FetchWaiters} are woken then.
      *
      * @return the caller closes its slice
      */
@@ -81,11 +88,24 @@ public final class Reads {
         if (mismatch != null) {
             return mismatch;
         }
-        ReadResult result = consumer.readCommitted()
-                ? committedRecords(log, request)
-                : records(log, request, log.highWatermark(), true);
+        ReadResult result =
+                request.offset() < log.localStartOffset() ? remote(consumer, request) : local(consumer, request);
         // A final result would hold until the next append, by when the choice may be forgotten again.
         return closer == ReplicaChoice.UNDECIDED && result.isFinal() ? result.withoutRecords() : result;
+    }
+
+    private ReadResult local(Reader.Consumer consumer, ReadRequest request) {
+        return consumer.readCommitted()
+                ? committedRecords(log, request)
+                : records(log, request, log.highWatermark(), true);
+    }
+
+    private ReadResult remote(Reader.Consumer consumer, ReadRequest request) {
+        if (bucket == null) {
+            bucket = new BucketReads(log, parked::wakeReaders);
+        }
+        ReadResult result = bucket.read(consumer, request);
+        return result != null ? result : local(consumer, request.at(log.localStartOffset()));
     }
 
     /**
@@ -189,7 +209,7 @@ public final class Reads {
     }
 
     /**
-     * Finds an offset by timestamp.
+     * Finds an offset by timestamp, as far as the replica knows it without the bucket.
      *
      * @throws ApiException with the error for the response; OFFSET_NOT_AVAILABLE for a consumer while this leader is
      *     not sure of its high watermark (KIP-207)
@@ -206,6 +226,30 @@ public final class Reads {
             return OffsetLookup.findVisible(log, timestamp, endFor(consumer), epoch, leader.isSureOfHighWatermark());
         }
         return OffsetLookup.find(log, timestamp, log.endOffset(), epoch);
+    }
+
+    /**
+     * Like {@link #findOffset}, in both tiers. The answer is that of the moment of the call.
+     *
+     * @return completes on the loop, at once unless the bucket has to be asked; may fail with an {@link ApiException}
+     * @throws ApiException as {@link #findOffset} does
+     */
+    public CompletableFuture<TimestampedOffset> lookUpOffset(Reader reader, long timestamp, int currentLeaderEpoch) {
+        if (!RemoteLookup.isNeeded(log, timestamp)) {
+            return CompletableFuture.completedFuture(findOffset(reader, timestamp, currentLeaderEpoch));
+        }
+        Reader.Consumer consumer = reader instanceof Reader.Consumer client ? client : null;
+        role.get().requireEpoch(currentLeaderEpoch);
+        boolean sure = (consumer != null && isReadableFollowerFor(consumer))
+                || leadership.in(currentLeaderEpoch).isSureOfHighWatermark()
+                || consumer == null;
+        return RemoteLookup.find(log, timestamp, consumer == null ? log.endOffset() : endFor(consumer))
+                .thenApply(found -> OffsetLookup.requireSure(found, timestamp, sure));
+    }
+
+    /** Like {@link #findSegments}, in both tiers; completes as {@link #lookUpOffset} does. */
+    public CompletableFuture<List<Long>> lookUpSegments(Reader reader, long timestamp, int maxOffsets) {
+        return RemoteLookup.withSegments(log, findSegments(reader, timestamp, maxOffsets), timestamp, maxOffsets);
     }
 
     private long endFor(Reader.Consumer consumer) {

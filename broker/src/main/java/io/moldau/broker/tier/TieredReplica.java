@@ -2,6 +2,7 @@ package io.moldau.broker.tier;
 
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.RemoteLog;
+import io.moldau.broker.log.RemoteRecords;
 import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tier.bucket.Manifest;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,8 @@ public final class TieredReplica implements RemoteLog {
     private final ManifestKeeper manifests = new ManifestKeeper(this);
     private final Map<Duty, Failure> failures = new LinkedHashMap<>(0);
     private List<Duty> duties = List.of();
+    private @Nullable Supplier<RemoteRecords> readerSource;
+    private @Nullable RemoteRecords reader;
     private int next;
     private boolean busy;
     private boolean ended;
@@ -52,6 +56,19 @@ public final class TieredReplica implements RemoteLog {
 
     void assign(List<Duty> all) {
         duties = all;
+    }
+
+    /** Takes the source of its reader, which is asked at the first read. */
+    public void readWith(Supplier<RemoteRecords> source) {
+        readerSource = source;
+    }
+
+    @Override
+    public RemoteRecords records() {
+        if (reader == null) {
+            reader = Objects.requireNonNull(readerSource).get();
+        }
+        return reader;
     }
 
     public Partition partition() {

@@ -362,7 +362,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     private static boolean isShortOf(FetchLimits limits, Collection<ReadResult> results) {
         long bytes = 0;
         for (ReadResult result : results) {
-            if (result.isUrgent() || result.isWithheld()) {
+            if (result.isUrgent() || result.isWithheld() || result.slice().isRemote()) {
                 return false;
             }
             bytes += result.slice().sizeInBytes();

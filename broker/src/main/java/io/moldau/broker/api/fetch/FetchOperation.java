@@ -213,12 +213,12 @@ final class FetchOperation {
     }
 
     /**
-     * Whether the fetch answers without minBytes: it has an error or a change to report, or records that did not fit,
-     * for which the client should fetch again soon.
+     * Whether the fetch answers without minBytes: it has an error or a change to report, or records that did not fit or
+     * lie in the next chunk from the bucket, for which the client should fetch again soon.
      */
     private boolean mustAnswerEarly() {
         for (ReadResult result : results.values()) {
-            if (result.isUrgent() || result.isWithheld()) {
+            if (result.isUrgent() || result.isWithheld() || result.slice().isRemote()) {
                 return true;
             }
         }

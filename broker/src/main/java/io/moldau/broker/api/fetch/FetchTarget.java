@@ -168,6 +168,7 @@ final class FetchTarget {
      */
     boolean hasChanged(ReadResult fetched) {
         return fetched.isUrgent()
+                || fetched.isError()
                 || fetched.hasRecords()
                 || sentError
                 || fetched.highWatermark() != sentHighWatermark

@@ -22,10 +22,15 @@ import io.moldau.protocol.message.ListOffsetsResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.moldau.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
 import io.moldau.protocol.runtime.Background;
+import io.moldau.protocol.runtime.Lifetime;
+import io.moldau.protocol.runtime.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Answers ListOffsets: the first and last offsets of a partition, and the first record at or after a timestamp.
@@ -45,6 +50,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     private static final long MAX_TIMESTAMP = -3;
 
     private static final int READ_COMMITTED = 1;
+
+    /** For versions without a timeout: well before their clients give up the connection. */
+    private static final int DEFAULT_TIMEOUT_MS = 10_000;
+
+    private static final int MAX_TIMEOUT_MS = 60_000;
 
     /** Older versions have no error for an offset that is not available yet (KIP-207). */
     private static final int UNAVAILABLE_SINCE = 5;
@@ -99,14 +109,58 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
             }
         }
         Set<String> denied = denied(request.access(), body);
-        var queries = new PartitionCalls<Query, ListOffsetsPartitionResponse>(
-                denied, ListOffsetsHandler::answer, (query, error) -> failed(query, error.error()));
-        Consumer<List<ListOffsetsPartitionResponse>> respond = answers -> request.respond(response(body, answers));
+        var queries = new PartitionCalls<Query, CompletableFuture<ListOffsetsPartitionResponse>>(
+                denied,
+                (partition, query) -> answer(partition, query)
+                        .exceptionally(error -> failed(query, errorOf(request, error))),
+                (query, error) -> CompletableFuture.completedFuture(failed(query, error.error())));
+        Consumer<List<CompletableFuture<ListOffsetsPartitionResponse>>> respond =
+                answers -> respond(request, body, calls, answers);
         if (calls.stream().anyMatch(call -> call.input().readsRecords())) {
             queries.runOneByOne(partitions, request, calls, this::load, respond);
         } else {
             queries.run(partitions, request, calls, respond);
         }
+    }
+
+    private static ErrorCode errorOf(Request request, Throwable error) {
+        Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+        return cause instanceof RuntimeException known
+                ? request.errorOf(known).error()
+                : ErrorCode.UNKNOWN_SERVER_ERROR;
+    }
+
+    /** Waits for the look-ups in the bucket, which all run at once. One that takes too long goes on, for the retry. */
+    private static void respond(
+            Request request,
+            ListOffsetsRequest body,
+            List<Call<Query>> calls,
+            List<CompletableFuture<ListOffsetsPartitionResponse>> answers) {
+        Runnable respond = () -> request.respond(response(
+                body,
+                IntStream.range(0, calls.size())
+                        .mapToObj(i -> answers.get(i).isDone()
+                                ? answers.get(i).join()
+                                : failed(calls.get(i).input(), ErrorCode.REQUEST_TIMED_OUT))
+                        .toList()));
+        if (answers.stream().allMatch(CompletableFuture::isDone)) {
+            respond.run();
+            return;
+        }
+        request.parked();
+        Loop loop = request.on(request.loop());
+        Lifetime unanswered = new Lifetime();
+        Runnable once = unanswered.bind(() -> {
+            unanswered.end();
+            respond.run();
+        });
+        Loop.Timer timer = loop.schedule(
+                body.timeoutMs() > 0 ? Math.min(body.timeoutMs(), MAX_TIMEOUT_MS) : DEFAULT_TIMEOUT_MS, once);
+        var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, error) -> loop.execute(() -> {
+                    timer.cancel();
+                    once.run();
+                }));
     }
 
     /** The search follows even if the loading fails, and reports what is wrong. */
@@ -128,20 +182,22 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         }
     }
 
-    private static ListOffsetsPartitionResponse answer(Partition partition, Query query) {
+    private static CompletableFuture<ListOffsetsPartitionResponse> answer(Partition partition, Query query) {
         check(query);
         ListOffsetsPartition requested = query.partition();
         if (query.version() < ListOffsetsPartitionResponse.OFFSET_SINCE) {
-            return ListOffsetsPartitionResponse.builder()
-                    .partitionIndex(requested.partitionIndex())
-                    .oldStyleOffsets(partition
-                            .reads()
-                            .findSegments(query.reader(), requested.timestamp(), requested.maxNumOffsets()))
-                    .build();
+            return partition
+                    .reads()
+                    .lookUpSegments(query.reader(), requested.timestamp(), requested.maxNumOffsets())
+                    .thenApply(offsets -> ListOffsetsPartitionResponse.builder()
+                            .partitionIndex(requested.partitionIndex())
+                            .oldStyleOffsets(offsets)
+                            .build());
         }
-        return found(
-                query,
-                partition.reads().findOffset(query.reader(), requested.timestamp(), requested.currentLeaderEpoch()));
+        return partition
+                .reads()
+                .lookUpOffset(query.reader(), requested.timestamp(), requested.currentLeaderEpoch())
+                .thenApply(offset -> found(query, offset));
     }
 
     private static Reader reader(ListOffsetsRequest body) {

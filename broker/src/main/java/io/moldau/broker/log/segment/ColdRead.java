@@ -44,6 +44,11 @@ public final class ColdRead {
     /** Written by the thread that loads, and read by the log's owner. */
     private volatile @Nullable Loaded ahead;
 
+    private record Range(String path, long position, long bytes) {}
+
+    /** In place of the segments. */
+    private @Nullable Range range;
+
     private boolean loadsAhead;
     private final long createdNs;
     private final Clock clock;
@@ -67,6 +72,23 @@ public final class ColdRead {
         this.segments = segments;
         this.offset = offset;
         this.upperOffset = upperOffset;
+    }
+
+    /** A read of a range of a file that is no segment. */
+    public static ColdRead ofFile(Disk disk, Clock clock, String path, long position, long bytes) {
+        var read = new ColdRead(disk, clock, path, List.of(), 0, 0);
+        read.range = new Range(path, position, bytes);
+        return read;
+    }
+
+    private int loadRange(Range wanted, int maxBytes) {
+        try (DiskFile file = disk.open(wanted.path(), Access.READ)) {
+            file.load(wanted.position(), Math.max(wanted.bytes(), maxBytes));
+            return (int) Math.max(0, Math.min(maxBytes, file.size() - wanted.position()));
+        } catch (IOException e) {
+            LOG.debug("Cannot load {} in advance", wanted.path(), e);
+            return 0;
+        }
     }
 
     /** Whether {@link #load} has just loaded all that a later read from this offset needs. */
@@ -95,6 +117,9 @@ public final class ColdRead {
      * @return the size of that slice
      */
     public int load(int maxBytes, boolean wholeFirstBatch, boolean withAborted) {
+        if (range != null) {
+            return loadRange(range, maxBytes);
+        }
         var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
         for (SegmentExtent segment : segments) {
             try (var files = new Files(segment)) {

@@ -14,17 +14,24 @@ import org.jspecify.annotations.Nullable;
  * if the segment is deleted. If a follower truncates its log meanwhile, the slice returns fewer bytes.
  */
 public final class LogSlice implements AutoCloseable {
+    private enum Kind {
+        LOCAL,
+        REMOTE,
+        WITHHELD,
+        PENDING
+    }
+
     private final @Nullable SharedFile file;
     private final long baseOffset;
     private final long position;
     private final int sizeInBytes;
-    private final boolean withheld;
+    private final Kind kind;
     private final boolean beginsEmpty;
     private final @Nullable ColdRead coldRead;
 
     /** Takes over one reference to the file. */
     LogSlice(SharedFile file, long baseOffset, long position, int sizeInBytes, boolean beginsEmpty) {
-        this(file, baseOffset, position, sizeInBytes, false, beginsEmpty, null);
+        this(file, baseOffset, position, sizeInBytes, Kind.LOCAL, beginsEmpty, null);
     }
 
     private LogSlice(
@@ -32,7 +39,7 @@ public final class LogSlice implements AutoCloseable {
             long baseOffset,
             long position,
             int sizeInBytes,
-            boolean withheld,
+            Kind kind,
             boolean beginsEmpty,
             @Nullable ColdRead coldRead) {
         this.coldRead = coldRead;
@@ -40,23 +47,42 @@ public final class LogSlice implements AutoCloseable {
         this.baseOffset = baseOffset;
         this.position = position;
         this.sizeInBytes = sizeInBytes;
-        this.withheld = withheld;
+        this.kind = kind;
         this.beginsEmpty = beginsEmpty;
     }
 
     /** A slice without bytes: there is nothing to read at {@code offset} yet. Closing it does nothing. */
     public static LogSlice empty(long offset) {
-        return new LogSlice(null, offset, 0, 0, false, false, null);
+        return new LogSlice(null, offset, 0, 0, Kind.LOCAL, false, null);
     }
 
     /** A slice without bytes, because the next batch is larger than the reader's limit. Closing it does nothing. */
     public static LogSlice withheld(long offset) {
-        return new LogSlice(null, offset, 0, 0, true, false, null);
+        return new LogSlice(null, offset, 0, 0, Kind.WITHHELD, false, null);
     }
 
     /** A slice without bytes, because the read might wait for the disk. Closing it does nothing. */
     public static LogSlice cold(long offset, ColdRead read) {
-        return new LogSlice(null, offset, 0, 0, false, false, read);
+        return new LogSlice(null, offset, 0, 0, Kind.LOCAL, false, read);
+    }
+
+    /** A slice without bytes, because the records have yet to come from the bucket. Closing it does nothing. */
+    public static LogSlice pending(long offset) {
+        return new LogSlice(null, offset, 0, 0, Kind.PENDING, false, null);
+    }
+
+    /** A slice of a copy of batches from the bucket. It takes the file over. */
+    public static LogSlice remote(DiskFile file, long baseOffset, long position, int sizeInBytes) {
+        return new LogSlice(new SharedFile(file), baseOffset, position, sizeInBytes, Kind.REMOTE, false, null);
+    }
+
+    public boolean isPending() {
+        return kind == Kind.PENDING;
+    }
+
+    /** Whether its batches come from the bucket: more records follow them, and no wait makes the slice longer. */
+    public boolean isRemote() {
+        return kind == Kind.REMOTE;
     }
 
     /** What to load before reading again if the slice is {@link #cold}; otherwise null. */
@@ -79,7 +105,7 @@ public final class LogSlice implements AutoCloseable {
 
     /** Whether the slice is empty because the first batch is larger than the reader's limit. */
     public boolean isWithheld() {
-        return withheld;
+        return kind == Kind.WITHHELD;
     }
 
     /** Whether the first batch has no records. */
@@ -94,7 +120,7 @@ public final class LogSlice implements AutoCloseable {
 
     /** The slice up to a position in its file. The result is closed in place of this slice. */
     public LogSlice upTo(long endPosition) {
-        return new LogSlice(file, baseOffset, position, (int) (endPosition - position), withheld, beginsEmpty, null);
+        return new LogSlice(file, baseOffset, position, (int) (endPosition - position), kind, beginsEmpty, null);
     }
 
     /** The position of the slice in {@link #channel()}. */

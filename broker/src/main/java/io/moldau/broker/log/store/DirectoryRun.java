@@ -6,6 +6,7 @@ import io.moldau.broker.log.checkpoint.MetaProperties;
 import io.moldau.broker.log.checkpoint.MoveMarker;
 import io.moldau.broker.log.checkpoint.ShutdownMarker;
 import io.moldau.broker.log.checkpoint.WholeFile;
+import io.moldau.broker.log.directory.ChunkFiles;
 import io.moldau.broker.log.directory.LogDir;
 import io.moldau.broker.log.directory.LogDirFailure;
 import io.moldau.broker.log.directory.PartitionDirectory;
@@ -125,6 +126,8 @@ final class DirectoryRun {
             } else if (partition != null) {
                 partitions.add(new TopicPartition(
                         topics.computeIfAbsent(partition.topic(), first -> first), partition.partition()));
+            } else if (name.equals(ChunkFiles.DIRECTORY)) {
+                ChunkFiles.clear(dir.disk());
             } else if (name.endsWith("-stray")) {
                 LOG.warn("{} in {} is a log that was set aside: see moldau log strays", name, dir);
             } else if (!name.startsWith(METADATA_PREFIX) && PartitionDirectory.parseFuture(name) == null) {

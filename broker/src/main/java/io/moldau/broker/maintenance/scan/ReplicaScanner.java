@@ -1,7 +1,7 @@
 package io.moldau.broker.maintenance.scan;
 
 import io.moldau.broker.log.Log;
-import io.moldau.broker.log.TimestampedOffset;
+import io.moldau.broker.log.RemoteRecords;
 import io.moldau.broker.log.clean.ReadBuffer;
 import io.moldau.broker.log.clean.SegmentBatches;
 import io.moldau.broker.log.segment.AbortedTransaction;
@@ -25,12 +25,16 @@ import io.moldau.protocol.record.BatchFilter;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.ContainedLoop;
+import io.moldau.protocol.runtime.Lifetime;
 import io.moldau.protocol.runtime.Loop;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,6 +57,9 @@ public final class ReplicaScanner {
     private static final int HEAP_PARTS = 32;
 
     private static final int MAX_BATCH_BYTES = 64 << 20;
+    /** Below the timeout of a step's request. */
+    private static final int BUCKET_WAIT_MS = 10_000;
+
     private static final long LATEST_OFFSET = -1;
     private static final int ANY_EPOCH = -1;
 
@@ -77,26 +84,73 @@ public final class ReplicaScanner {
         onReplica(
                 new TopicPartition(request.topic(), request.partition()),
                 request.topicId(),
-                replica -> done.accept(plan(replica, request)),
+                replica -> {
+                    var unused = plan(replica, request)
+                            .whenComplete((plan, error) -> done.accept(error == null ? plan : planFailure(errorOf(error))));
+                },
                 error -> done.accept(planFailure(error)));
     }
 
-    private static PlanScanResponse plan(Partition replica, PlanScanRequest request) {
+    private static CompletableFuture<PlanScanResponse> plan(Partition replica, PlanScanRequest request) {
         Log log = replica.log();
         // A client that resumes names both ends. The steps then report what retention has deleted meanwhile.
-        long start = Math.max(0, request.startOffset());
-        long end = request.endOffset();
-        if (end < 0) {
-            Reader reader = new Reader.Consumer("", request.allowFollower(), true);
-            end = replica.reads().findOffset(reader, LATEST_OFFSET, ANY_EPOCH).offset();
-            start = Math.max(start, log.logStartOffset());
-            if (request.sinceMs() >= 0) {
-                TimestampedOffset first = log.offsetForTimestamp(request.sinceMs());
-                start = first == null ? end : Math.max(start, first.offset());
+        if (request.endOffset() >= 0) {
+            return plan(log, request, Math.max(0, request.startOffset()), request.endOffset());
+        }
+        Reader reader = new Reader.Consumer("", request.allowFollower(), true);
+        long end = replica.reads().findOffset(reader, LATEST_OFFSET, ANY_EPOCH).offset();
+        long start = Math.max(request.startOffset(), log.logStartOffset());
+        if (request.sinceMs() < 0) {
+            return plan(log, request, start, end);
+        }
+        return replica.reads()
+                .lookUpOffset(reader, request.sinceMs(), ANY_EPOCH)
+                .thenCompose(first -> plan(log, request, first.offset() < 0 ? end : Math.max(start, first.offset()), end));
+    }
+
+    private static CompletableFuture<PlanScanResponse> plan(Log log, PlanScanRequest request, long start, long end) {
+        int maxRanges = Math.max(1, Math.min(request.maxRanges(), MAX_TASKS_PER_PARTITION));
+        long border = log.tier().hasRemoteRecords() ? Math.min(end, log.localStartOffset()) : start;
+        if (start >= border) {
+            return CompletableFuture.completedFuture(
+                    planOf(log, start < end ? log.split(start, end, TASK_BYTES, maxRanges) : List.of()));
+        }
+        int each = Math.max(1, maxRanges / 2);
+        List<SegmentRange> local = border < end ? log.split(border, end, TASK_BYTES, each) : List.of();
+        return log.tier().records().segments().thenApply(segments -> {
+            List<SegmentRange> ranges = split(segments, start, border, each);
+            ranges.addAll(local);
+            if (ranges.size() > maxRanges) {
+                long bytes = ranges.stream().mapToLong(SegmentRange::sizeInBytes).sum();
+                return planOf(log, List.of(new SegmentRange(start, end, bytes)));
+            }
+            return planOf(log, ranges);
+        });
+    }
+
+    /** Divides offsets at the ends of the bucket's segments. */
+    private static List<SegmentRange> split(List<RemoteRecords.Extent> all, long start, long end, int maxRanges) {
+        List<RemoteRecords.Extent> segments = all.stream()
+                .filter(segment -> segment.endOffset() > start && segment.baseOffset() < end)
+                .toList();
+        long total = segments.stream().mapToLong(RemoteRecords.Extent::sizeInBytes).sum();
+        long minBytes = Math.max(TASK_BYTES, total / maxRanges + 1);
+        List<SegmentRange> ranges = new ArrayList<>();
+        long offset = start;
+        long bytes = 0;
+        for (RemoteRecords.Extent segment : segments) {
+            bytes += segment.sizeInBytes();
+            if (bytes >= minBytes && segment.endOffset() < end) {
+                ranges.add(new SegmentRange(offset, segment.endOffset(), bytes));
+                offset = segment.endOffset();
+                bytes = 0;
             }
         }
-        int maxRanges = Math.max(1, Math.min(request.maxRanges(), MAX_TASKS_PER_PARTITION));
-        List<SegmentRange> ranges = start < end ? log.split(start, end, TASK_BYTES, maxRanges) : List.of();
+        ranges.add(new SegmentRange(offset, end, bytes));
+        return ranges;
+    }
+
+    private static PlanScanResponse planOf(Log log, List<SegmentRange> ranges) {
         return PlanScanResponse.builder()
                 .compacted(log.config().compaction().enabled())
                 .ranges(ranges.stream()
@@ -107,14 +161,18 @@ public final class ReplicaScanner {
 
     /** Scans the first megabytes of a range. The response says where the next step begins. */
     public void step(ScanStepRequest request, Consumer<ScanStepResponse> done) {
+        step(request, clock.monotonicMs() + BUCKET_WAIT_MS, done);
+    }
+
+    private void step(ScanStepRequest request, long deadlineMs, Consumer<ScanStepResponse> done) {
         onReplica(
                 new TopicPartition(request.topic(), request.partition()),
                 request.topicId(),
-                replica -> step(replica.log(), request, done),
+                replica -> step(replica.log(), request, deadlineMs, done),
                 error -> done.accept(stepFailure(error)));
     }
 
-    private void step(Log log, ScanStepRequest request, Consumer<ScanStepResponse> done) {
+    private void step(Log log, ScanStepRequest request, long deadlineMs, Consumer<ScanStepResponse> done) {
         long start = request.startOffset();
         long stable = log.lastStableOffset();
         if (start < log.logStartOffset() && request.skipDeleted()) {
@@ -134,6 +192,10 @@ public final class ReplicaScanner {
         if (steps.get() >= MAX_STEPS) {
             throw new ApiException(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "the broker is busy with other scans");
         }
+        if (start < log.localStartOffset()) {
+            stepInBucket(log, request, deadlineMs, done);
+            return;
+        }
         // The slice stays readable if retention or compaction removes its segment.
         LogSlice slice = log.read(start, ScanStep.BYTES, stable, true);
         if (slice.isEmpty()) {
@@ -148,6 +210,42 @@ public final class ReplicaScanner {
             slice.close();
             throw e;
         }
+        scan(log, request, slice, aborted, done);
+    }
+
+    /** Begins again when the records have come. A download that outlasts the deadline goes on, for the next step. */
+    private void stepInBucket(Log log, ScanStepRequest request, long deadlineMs, Consumer<ScanStepResponse> done) {
+        RemoteRecords records = log.tier().records();
+        Lifetime waiting = new Lifetime();
+        Runnable again = waiting.bind(() -> {
+            waiting.end();
+            step(request, deadlineMs, done);
+        });
+        long leftMs = deadlineMs - clock.monotonicMs();
+        if (leftMs <= 0) {
+            throw new ApiException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    Objects.requireNonNullElse(records.failure(), "the bucket has not sent the records in time"));
+        }
+        RemoteRecords.Found found =
+                records.read(new RemoteRecords.Query(request.startOffset(), ScanStep.BYTES, true, true, false), again);
+        if (found == null) {
+            done.accept(ScanStepResponse.builder()
+                    .nextOffset(Math.min(log.localStartOffset(), request.endOffset()))
+                    .build());
+        } else if (found.slice().isPending()) {
+            partitions.shardOf(log.partition()).loop().schedule(leftMs, again);
+        } else {
+            scan(log, request, found.slice(), found.aborted(), done);
+        }
+    }
+
+    private void scan(
+            Log log,
+            ScanStepRequest request,
+            LogSlice slice,
+            List<AbortedTransaction> aborted,
+            Consumer<ScanStepResponse> done) {
         steps.incrementAndGet();
         jobThreads.run(
                 () -> read(request, slice, aborted),
@@ -155,7 +253,7 @@ public final class ReplicaScanner {
                 (response, error) -> {
                     steps.decrementAndGet();
                     slice.close();
-                    if (error instanceof CorruptSegmentException) {
+                    if (error instanceof CorruptSegmentException && !slice.isRemote()) {
                         log.integrity().suspectSegmentOf(slice);
                     }
                     done.accept(response != null ? response : stepFailure(errorOf(error)));
@@ -206,7 +304,8 @@ public final class ReplicaScanner {
         });
     }
 
-    private static ApiException errorOf(@Nullable Throwable cause) {
+    private static ApiException errorOf(@Nullable Throwable error) {
+        Throwable cause = error instanceof CompletionException ? error.getCause() : error;
         if (cause instanceof ApiException known) {
             return known;
         }

@@ -1,0 +1,34 @@
+package io.moldau.broker.log.directory;
+
+import io.moldau.broker.log.disk.Disk;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files in which a log directory caches records from the bucket. They are of no use to a later run. */
+public final class ChunkFiles {
+    /** The one name beside those of partitions that Kafka tolerates in a log directory. */
+    public static final String DIRECTORY = "remote-log-index-cache";
+
+    private static final String SUFFIX = ".chunk";
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkFiles.class);
+
+    private ChunkFiles() {}
+
+    public static String path(long number) {
+        return DIRECTORY + "/" + number + SUFFIX;
+    }
+
+    /** Deletes the chunks of an earlier run, as far as the disk permits. Leaves Kafka's files. Blocks. */
+    public static void clear(Disk disk) {
+        try {
+            for (String name : disk.list(DIRECTORY)) {
+                if (name.endsWith(SUFFIX)) {
+                    disk.delete(DIRECTORY + "/" + name);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot empty {} in {}: {}", DIRECTORY, disk.name(), e.getMessage());
+        }
+    }
+}
