@@ -15,6 +15,8 @@
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
     <!-- On no class path: a broker with plug-ins loads it from lib/plugins. -->
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><scope>provided</scope></dependency>
+    <!-- Likewise from lib/s3, for a bucket in S3. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>
@@ -70,6 +72,16 @@
             <configuration>
               <includeArtifactIds>moldau-plugins,kafka-clients</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib/plugins</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>s3</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <excludeArtifactIds>moldau-plugins,kafka-clients</excludeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
             </configuration>
           </execution>
         </executions>

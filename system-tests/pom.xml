@@ -48,6 +48,8 @@
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-embedded</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- For ArchitectureTest; a broker finds it in lib/plugins. -->
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId><scope>test</scope></dependency>
+    <!-- For its tests against a server; a broker finds it in lib/s3. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId><scope>test</scope></dependency>
     <!-- The compiler warns when it does not find the annotations of ZooKeeper's classes. -->
     <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-pkitesting</artifactId><scope>test</scope></dependency>

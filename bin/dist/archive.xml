@@ -74,6 +74,10 @@
         <exclude>io.moldau:moldau-bin</exclude>
         <exclude>io.moldau:moldau-plugins</exclude>
         <exclude>org.apache.kafka:kafka-clients</exclude>
+        <exclude>io.moldau:moldau-s3</exclude>
+        <exclude>software.amazon.*:*</exclude>
+        <exclude>org.apache.httpcomponents.*:*</exclude>
+        <exclude>org.reactivestreams:*</exclude>
       </excludes>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
@@ -86,6 +90,18 @@
         <include>org.apache.kafka:kafka-clients</include>
       </includes>
       <outputDirectory>lib/plugins</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+    <dependencySet>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.moldau:moldau-s3</include>
+        <include>software.amazon.*:*</include>
+        <include>org.apache.httpcomponents.*:*</include>
+        <include>org.reactivestreams:*</include>
+      </includes>
+      <outputDirectory>lib/s3</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-bin</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-plugins</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -14,7 +14,6 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-broker</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-report</artifactId></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <!-- The native engine of TLS. Each of its libraries depends on those of all other systems. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><scope>runtime</scope></dependency>

@@ -100,9 +100,13 @@ class ArchiveIT {
         }
         assertThat(home.resolve("lib/plugins").toFile().list())
                 .containsExactlyInAnyOrder("kafka-clients-3.9.2.jar", "moldau-plugins-" + VERSION + ".jar");
+        assertThat(home.resolve("lib/s3").toFile().list())
+                .contains("moldau-s3-" + VERSION + ".jar")
+                .containsExactlyInAnyOrder(
+                        Path.of("../bin/target/lib/s3").toFile().list());
         assertThat(home.resolve("libs")).isEmptyDirectory();
         assertThat(notices)
-                .contains("io.netty:netty-buffer", "org.apache.kafka:kafka-clients")
+                .contains("io.netty:netty-buffer", "org.apache.kafka:kafka-clients", "software.amazon.awssdk:s3")
                 .doesNotContainIgnoringCase("unknown license");
     }
 

@@ -109,6 +109,8 @@ public final class S3Store implements ObjectStore {
 
     /** Closing does not wait for this, which may ask the network for a region. */
     private synchronized S3Objects objects(Request request) throws IOException {
+        // By which the SDK finds its parts. The thread is this store's own.
+        Thread.currentThread().setContextClassLoader(S3Store.class.getClassLoader());
         S3Objects open = objects;
         if (open == null) {
             request.requireOpen();

@@ -5,14 +5,12 @@ import io.moldau.config.file.ForeignProviders;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -44,7 +42,7 @@ public final class PluginLoader extends URLClassLoader {
     private final String places;
 
     private PluginLoader(List<Path> entries, String places) {
-        super("plugins", entries.stream().map(PluginLoader::url).toArray(URL[]::new), getPlatformClassLoader());
+        super("plugins", entries.stream().map(Jars::url).toArray(URL[]::new), getPlatformClassLoader());
         this.entries = entries;
         this.places = places;
     }
@@ -72,58 +70,29 @@ public final class PluginLoader extends URLClassLoader {
     }
 
     static PluginLoader of(String ownClassPath, String usersClassPath) {
-        Path home = directoryOfJar(ownClassPath);
+        Path home = Jars.home(ownClassPath)
+                .orElseThrow(() -> new ConfigException(
+                        "the settings name a plug-in, which only a process that moldau.jar has started can load"));
         Path module = home.resolve("lib/plugins");
         // First, so that a kafka-clients among the user's jars does not take the place of ours.
-        List<Path> entries = new ArrayList<>(jarsIn(module));
+        List<Path> entries = new ArrayList<>(Jars.in(module));
         if (entries.isEmpty()) {
             throw new ConfigException("the settings name a plug-in, but " + module + " has no jars to run it with");
         }
         for (String entry : usersClassPath.split(File.pathSeparator, -1)) {
             if (entry.equals("*") || entry.endsWith(File.separator + "*")) {
-                entries.addAll(jarsIn(Path.of(entry.substring(0, entry.length() - 1))));
+                entries.addAll(Jars.in(Path.of(entry.substring(0, entry.length() - 1))));
             } else if (!entry.isEmpty()) {
                 entries.add(Path.of(entry));
             }
         }
         // A checkout has its jar in bin/target.
         Path libs = (home.endsWith("bin/target") ? home.resolve("../..").normalize() : home).resolve("libs");
-        entries.addAll(jarsIn(libs));
+        entries.addAll(Jars.in(libs));
         return new PluginLoader(
                 List.copyOf(entries),
                 (usersClassPath.isEmpty() ? "CLASSPATH, which is not set," : "CLASSPATH=" + usersClassPath) + " and "
                         + libs.resolve("*"));
-    }
-
-    private static Path directoryOfJar(String classPath) {
-        return Stream.of(classPath.split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toAbsolutePath().normalize())
-                .filter(entry -> entry.endsWith("moldau.jar"))
-                .map(entry -> entry.resolveSibling(""))
-                .findFirst()
-                .orElseThrow(() -> new ConfigException(
-                        "the settings name a plug-in, which only a process that moldau.jar has started can load"));
-    }
-
-    private static List<Path> jarsIn(Path directory) {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".jar"))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new ConfigException("cannot list the jars of plug-ins in " + directory + ": " + e, e);
-        }
-    }
-
-    private static URL url(Path entry) {
-        try {
-            return entry.toUri().toURL();
-        } catch (MalformedURLException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /**
