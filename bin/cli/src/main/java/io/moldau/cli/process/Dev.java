@@ -6,6 +6,7 @@ import io.moldau.cli.common.Failure;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.Feature;
 import io.moldau.config.HttpConfig;
+import io.moldau.config.RemoteConfig;
 import io.moldau.config.TopicCreationConfig;
 import io.moldau.controller.store.zookeeper.EmbeddedDirectory;
 import io.moldau.server.BrokerLauncher;
@@ -13,6 +14,7 @@ import io.moldau.server.BrokerLauncher.RunningBroker;
 import io.moldau.server.logging.LogSetup;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +82,9 @@ public final class Dev implements Callable<Integer> {
             description = "Without ZooKeeper: the first three brokers keep the metadata in a Raft log")
     private boolean quorum;
 
+    @Option(names = "--tiered", description = "With tiered storage: a directory among the data is the bucket")
+    private boolean tiered;
+
     private @Nullable DevSecurity security;
     private final Console console;
     private final BrokerLauncher launcher;
@@ -110,12 +115,29 @@ public final class Dev implements Callable<Integer> {
                     + securityFiles + " to open it to every client");
         }
         checkStore();
+        if (tiered) {
+            createBucket();
+        } else if (Files.exists(bucket())) {
+            throw new Failure("the data in " + data + " has records in " + bucket() + ": add --tiered");
+        }
         security = secure ? new DevSecurity(securityFiles) : null;
         return new BrokerRun(console, launcher, LogSetup.Audience.DEV)
                 .start(
                         config(0, ""),
                         quorum ? this::startTogether : this::startAll,
                         (all, startUp) -> announce(all, startUp));
+    }
+
+    private Path bucket() {
+        return Path.of(data, "bucket");
+    }
+
+    private void createBucket() throws IOException {
+        try {
+            Files.createDirectories(bucket());
+        } catch (FileSystemException e) {
+            throw new Failure("--data " + data + ": cannot create the bucket " + bucket(), e);
+        }
     }
 
     private void checkStore() {
@@ -193,6 +215,17 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);
         properties.setProperty("min.insync.replicas", brokers < REPLICAS ? "1" : "2");
+        if (tiered) {
+            properties.setProperty(RemoteConfig.ENABLE, "true");
+            properties.setProperty(
+                    RemoteConfig.URL,
+                    bucket().toAbsolutePath().normalize().toUri().toString());
+            // So that records reach the bucket, and leave the disk, while the user looks on.
+            properties.setProperty("log.segment.bytes", Integer.toString(8 << 20));
+            properties.setProperty("log.roll.ms", "10000");
+            properties.setProperty("log.local.retention.ms", "10000");
+            properties.setProperty("remote.log.manager.task.interval.ms", "2000");
+        }
         if (security != null) {
             properties.putAll(security.brokerSettings(login));
         }
@@ -233,8 +266,14 @@ public final class Dev implements Callable<Integer> {
                         .collect(Collectors.joining(",")),
                 startUp.toMillis() / 1e3,
                 data);
+        if (tiered) {
+            out.println("  " + moldau + " topic create greetings -c remote.storage.enable=true" + options);
+        }
         out.println("  echo hello | " + moldau + " produce greetings" + options);
         out.println("  " + moldau + " consume greetings --from beginning" + options);
+        if (tiered) {
+            out.println("  ls -R " + bucket() + " shows the records after some seconds");
+        }
         if (security != null) {
             out.println("  kcat -F " + security.clientFile() + " -C -t greetings");
         }

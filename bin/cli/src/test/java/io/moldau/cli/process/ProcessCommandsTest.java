@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.FakeConsole;
 import io.moldau.config.BrokerConfig;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.StoreConfig;
 import io.moldau.server.BrokerLauncher;
 import java.io.IOException;
 import java.net.BindException;
@@ -53,6 +55,18 @@ class ProcessCommandsTest {
         assertThat(config.topicCreation().autoCreate()).isTrue();
         assertThat(config.topicCreation().partitions()).isEqualTo(3);
         assertThat(console.err()).contains("cannot listen: localhost:9092: Address already in use");
+    }
+
+    @Test
+    void devKeepsItsBucketAmongItsData() {
+        Path data = directory.resolve("my data #1");
+        assertThat(console.run(c -> new Dev(c, launcher), "--data", data.toString(), "--tiered"))
+                .isEqualTo(1);
+
+        assertThat(RemoteConfig.of(started.get(0).settings()).enabled()).isTrue();
+        assertThat(Path.of(StoreConfig.of(started.get(0).settings()).path()))
+                .isEqualTo(data.resolve("bucket"))
+                .isDirectory();
     }
 
     @Test
@@ -239,7 +253,8 @@ class ProcessCommandsTest {
         "logs-zookeeper/data, --quorum, leave out --quorum",
         "logs/__cluster_metadata-02181/data, --quorum, leave out --quorum",
         "logs/quorum.log, --brokers=3, add --quorum",
-        "logs-1/quorum.log, --quorum, add --brokers"
+        "logs-1/quorum.log, --quorum, add --brokers",
+        "bucket, --brokers=1, add --tiered"
     })
     void devRefusesTheDataOfAnotherKindOfCluster(String path, String option, String advice) throws IOException {
         Files.createDirectories(directory.resolve(path));
