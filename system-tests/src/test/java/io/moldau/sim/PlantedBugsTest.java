@@ -31,6 +31,7 @@ import io.moldau.sim.plant.RepeatsMarkers;
 import io.moldau.sim.plant.ReusesSequences;
 import io.moldau.sim.plant.SkipsTheJournal;
 import io.moldau.sim.plant.SpoilsMoves;
+import io.moldau.sim.plant.SpoilsTheBucket;
 import io.moldau.sim.plant.TrustsAnEmptyStore;
 import io.moldau.sim.plant.TrustsOlderBatches;
 import java.util.List;
@@ -226,6 +227,33 @@ class PlantedBugsTest {
     @Tag("chaos") // likewise
     void droppingATargetInMemoryAlone() {
         assertFoundInMixedGroups(SkipsTheJournal::whenItDropsATarget);
+    }
+
+    @Test
+    void losingTheEndOfAnUpload() {
+        assertFoundInTiers(SpoilsTheBucket::losingTheEndOfAnUpload, 1);
+    }
+
+    @Test
+    @Tag("chaos") // like the one before
+    void confirmingAManifestThatIsNotWritten() {
+        assertFoundInTiers(SpoilsTheBucket::keepingTheFirstManifest, 5);
+    }
+
+    @Test
+    @Tag("chaos") // needs a write that arrives after a later one
+    void ignoringTheConditionsOfWrites() {
+        assertFoundInTiers(SpoilsTheBucket::ignoringConditions, 100);
+    }
+
+    @Test
+    @Tag("chaos") // waits a minute for the objects to go
+    void leavingObjectsBehind() {
+        assertFoundInTiers(SpoilsTheBucket::keepingSnapshots, 10);
+    }
+
+    private static void assertFoundInTiers(Supplier<Plant> plants, int limit) {
+        assertFound(limit, plants, seed -> Simulation.tiered(seed, Integer.MAX_VALUE));
     }
 
     private static void assertFoundInMixedGroups(Supplier<Plant> plants) {

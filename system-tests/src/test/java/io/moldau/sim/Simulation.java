@@ -38,7 +38,7 @@ final class Simulation implements Run {
     static final int PARTITIONS = 2;
 
     static final int BROKERS = 3;
-    private static final String TRANSACTIONS_TOPIC = "sales";
+    static final String TRANSACTIONS_TOPIC = "sales";
     private static final String GROUP = "shop";
     private static final int MEMBERS = 2;
 
@@ -64,6 +64,8 @@ final class Simulation implements Run {
     private @Nullable SimFeatures features;
     private @Nullable CommittedTransactions committed;
     private final Map<String, String> settings = new HashMap<>();
+    private @Nullable TieredRun tiers;
+    private boolean tiered;
     private boolean stranded;
     private Schedule schedule;
     private Class<?> test = SimulationTest.class;
@@ -102,6 +104,18 @@ final class Simulation implements Run {
                 .with(Mistake.draw(new SplittableRandom(seed).split()))
                 .first(maxFaults);
         simulation.test = MistakeSimulationTest.class;
+        return simulation;
+    }
+
+    /** A run whose topics are tiered and whose bucket has faults as well, with the first {@code maxFaults} faults. */
+    static Simulation tiered(long seed, int maxFaults) {
+        Simulation simulation = new Simulation(seed);
+        simulation.schedule = simulation
+                .schedule
+                .with(TierChange.draw(new SplittableRandom(seed).split(), TieredRun.topicsOf(simulation.variant)))
+                .first(maxFaults);
+        simulation.tiered = true;
+        simulation.test = TierSimulationTest.class;
         return simulation;
     }
 
@@ -160,20 +174,26 @@ final class Simulation implements Run {
         if (Variant.hasMixedGroup(seed)) {
             MixedGroup.BROKERS.forEach(settings::putIfAbsent);
         }
-        world.addBrokers(BROKERS, settings);
+        if (tiered) {
+            TieredRun.BROKERS.forEach(settings::putIfAbsent);
+            world.addTieredBrokers(BROKERS, settings);
+            tiers = new TieredRun(world, new SplittableRandom(~seed).split(), settings);
+        } else {
+            world.addBrokers(BROKERS, settings);
+        }
         world.invariants().expect(TOPIC, Retained.ALL);
         world.records().keep(TOPIC);
         if (variant.isCleaned()) {
             world.invariants().expect(GroupCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);
             world.invariants().expect(TransactionCoordinatorKind.TOPIC, Retained.LAST_OF_EACH_KEY);
         }
-        if (!variant.orders().isEmpty()) {
+        if (tiered || !variant.orders().isEmpty()) {
             create(TOPIC);
         }
         writers.add(world.writer(TOPIC, PARTITIONS, Acks.ALL)
                 .upTo(variant.largestBytes())
                 .dated(variant.ageMs()));
-        readers.add(reader().restless());
+        readers.add(tiered ? reader().restless().rewinding() : reader().restless());
         startActivity();
         writers.add(
                 world.writer(TOPIC, PARTITIONS, seed % 2 == 0 ? Acks.ALL : seed % 4 == 1 ? Acks.LEADER : Acks.NONE));
@@ -188,8 +208,12 @@ final class Simulation implements Run {
 
     /** Waits for the topic: otherwise a client may create it first, with the brokers' short retention. */
     private void create(String topic) {
-        world.operator().createTopic(topic, PARTITIONS, variant.orders());
+        world.operator().createTopic(topic, PARTITIONS, settingsOf(topic, variant.orders()));
         await(() -> world.operator().isDone(), START_LIMIT_MS, topic + " is created");
+    }
+
+    private Map<String, String> settingsOf(String topic, Map<String, String> plain) {
+        return tiers == null ? plain : tiers.settings(topic, plain);
     }
 
     private SimReader reader() {
@@ -199,7 +223,7 @@ final class Simulation implements Run {
     private void startActivity() {
         switch (variant.activity()) {
             case GROUP -> startGroup();
-            case CHANGING_TOPIC -> changing = new ChangingTopic(world, variant.changingReplicas(), variant.changing());
+            case CHANGING_TOPIC -> changing = new ChangingTopic(world, variant.changingReplicas(), settingsOf(ChangingTopic.TOPIC, variant.changing()));
             case TRANSACTIONS -> {
                 create(TRANSACTIONS_TOPIC);
                 transactions = world.transactions(TRANSACTIONS_TOPIC, PARTITIONS);
@@ -314,6 +338,9 @@ final class Simulation implements Run {
     }
 
     private void checkClients() {
+        if (tiered) {
+            TieredRun.requireWritesWithoutBucket(world, writers.get(0));
+        }
         if (changing != null) {
             changing.awaitReader();
         }
@@ -337,6 +364,9 @@ final class Simulation implements Run {
         }
         if (world.switches().isWatching()) {
             LogDirMove.awaitEnd(world);
+        }
+        if (tiers != null && !isAnyStranded()) {
+            tiers.awaitEnd();
         }
         world.reviewEnd();
     }
@@ -369,14 +399,16 @@ final class Simulation implements Run {
 
     private void awaitTransactions() {
         SimTransactions written = transactions;
-        CommittedTransactions read = committed;
-        if (written != null && read != null) {
+        CommittedTransactions first = committed;
+        if (written != null && first != null) {
+            // Only a reader that begins now learns of aborted transactions from the bucket.
+            CommittedTransactions read = tiered ? world.committedReader(TRANSACTIONS_TOPIC, PARTITIONS) : first;
             int next = written.count() + 1;
             BooleanSupplier isStranded =
                     () -> isStranded(TRANSACTIONS_TOPIC) || isStranded(TransactionCoordinatorKind.TOPIC);
             await(() -> written.count() > next || isStranded.getAsBoolean(), READ_LIMIT_MS, "transactions end");
             await(
-                    () -> read.hasAllBefore(next) || isStranded.getAsBoolean(),
+                    () -> (first.hasAllBefore(next) && read.hasAllBefore(next)) || isStranded.getAsBoolean(),
                     READ_LIMIT_MS,
                     "the transactions before number " + next + " are read");
             written.finish();

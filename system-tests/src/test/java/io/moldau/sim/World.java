@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.chaos.history.History;
 import io.moldau.chaos.history.Read;
 import io.moldau.chaos.history.Value;
+import io.moldau.config.Feature;
 import io.moldau.consumer.ConsumerRecord;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
@@ -33,6 +34,7 @@ import io.moldau.sim.runtime.SimProcess;
 import io.moldau.sim.runtime.Timeline;
 import io.moldau.sim.store.SimZooKeeper;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,6 +89,7 @@ public final class World {
     private final StoreMistakes storeMistakes = new StoreMistakes(this);
     private final DiskMistakes diskMistakes = new DiskMistakes(this);
     private final LogSwitches switches = new LogSwitches(this);
+    private final IdentityHashMap<Fault, Runnable> undoings = new IdentityHashMap<>();
     private @Nullable SimOperator operator;
     private @Nullable SimObjectStore bucket;
     private @Nullable SimAuthorizer authorizer;
@@ -243,8 +246,18 @@ public final class World {
     public SimObjectStore bucket() {
         if (bucket == null) {
             bucket = new SimObjectStore(timeline);
+            records.include(bucket);
         }
         return bucket;
+    }
+
+    /** Keeps what ends a fault that has begun, since a fault has no state of its own. */
+    void undoAtEnd(Fault fault, Runnable undo) {
+        undoings.put(fault, undo);
+    }
+
+    void undo(Fault fault) {
+        Objects.requireNonNull(undoings.remove(fault)).run();
     }
 
     /** Gives the brokers a plug-in, from their next start on. */
@@ -341,7 +354,11 @@ public final class World {
 
     /** Starts an operator who raises and lowers the levels of features. */
     SimFeatures features() {
-        return new SimFeatures(this, new SimProcess("features", timeline, new SimClock(timeline))).start();
+        // An operator who has lowered this level can no longer tier a topic again.
+        List<Feature> changed = Feature.all().stream()
+                .filter(feature -> bucket == null || !feature.equals(Feature.REMOTE))
+                .toList();
+        return new SimFeatures(this, new SimProcess("features", timeline, new SimClock(timeline)), changed).start();
     }
 
     /** Starts a read_committed consumer of such transactions. */

@@ -54,10 +54,7 @@ final class BucketView implements ObjectStore {
 
     @Override
     public CompletableFuture<@Nullable String> putIf(String key, byte[] bytes, String version) {
-        return this.<@Nullable String>call(Kind.PUT_IF, key, () -> {
-            Content found = bucket.find(key);
-            return version.equals(found == null ? ABSENT : found.version()) ? bucket.put(key, bytes) : null;
-        });
+        return this.<@Nullable String>call(Kind.PUT_IF, key, () -> bucket.putIf(key, bytes, version));
     }
 
     @Override

@@ -60,9 +60,11 @@ public final class SimObjectStore {
     private final List<Runnable> held = new ArrayList<>();
     private final List<BucketRequest> requests = new ArrayList<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
+    private final List<Consumer<BucketRequest>> requestListeners = new ArrayList<>();
     private long slowMs;
     private int pageSize = USUAL_PAGE;
     private boolean emptyPages;
+    private boolean conditional = true;
     private int uploads;
 
     public SimObjectStore(Timeline timeline) {
@@ -96,6 +98,11 @@ public final class SimObjectStore {
     public void pages(int size, boolean withEmpty) {
         pageSize = size;
         emptyPages = withEmpty;
+    }
+
+    /** Breaks the port's promise: each later conditional write succeeds. */
+    public void ignoreConditions() {
+        conditional = false;
     }
 
     /** Lets a fault strike every request that it can, until {@link #heal}. */
@@ -164,6 +171,11 @@ public final class SimObjectStore {
         listeners.add(listener);
     }
 
+    /** Passes each call from now on, while its sender makes it. */
+    public void onRequest(Consumer<BucketRequest> listener) {
+        requestListeners.add(listener);
+    }
+
     /** The keys of all objects, in order. */
     public List<String> keys() {
         return keys("");
@@ -225,6 +237,12 @@ public final class SimObjectStore {
         return stored == null ? null : stored.content();
     }
 
+    @Nullable
+    String putIf(String key, byte[] bytes, String version) {
+        Content found = find(key);
+        return !conditional || version.equals(found == null ? ObjectStore.ABSENT : found.version()) ? put(key, bytes) : null;
+    }
+
     private NavigableMap<String, Stored> below(String prefix) {
         return objects.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
     }
@@ -260,6 +278,7 @@ public final class SimObjectStore {
 
     void count(BucketRequest request) {
         requests.add(request);
+        requestListeners.forEach(listener -> listener.accept(request));
     }
 
     @Nullable

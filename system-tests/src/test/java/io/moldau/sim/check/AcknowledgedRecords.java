@@ -2,6 +2,7 @@ package io.moldau.sim.check;
 
 import io.moldau.chaos.history.Value;
 import io.moldau.protocol.api.TopicPartition;
+import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.disk.SimDisk;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records that brokers have acknowledged with acks=all, and the rule that each is still on some disk unless a user
@@ -34,10 +36,21 @@ public final class AcknowledgedRecords {
     private final Map<String, Long> deletedUntilNs = new HashMap<>();
 
     private final Map<TopicPartition, Long> deletedBefore = new HashMap<>();
+    private @Nullable SimObjectStore bucket;
 
     /** @param disks those of all machines */
     public AcknowledgedRecords(Supplier<List<SimDisk>> disks) {
         this.disks = disks;
+    }
+
+    /** Counts the segments that this bucket's manifests list, like those on a disk. */
+    public void include(SimObjectStore tier) {
+        bucket = tier;
+    }
+
+    /** The offset below which a user has ordered the records of a partition deleted. */
+    public long deletedBefore(TopicPartition partition) {
+        return deletedBefore.getOrDefault(partition, 0L);
     }
 
     /** The user wants the records of this topic kept for ever, from now on. The rule holds for no other topic. */
@@ -168,6 +181,10 @@ public final class AcknowledgedRecords {
     }
 
     private Stream<Stored.Log> logs(List<SimDisk> on) {
-        return topics.isEmpty() ? Stream.of() : on.stream().flatMap(disk -> Stored.logs(disk, topics).stream());
+        return topics.isEmpty()
+                ? Stream.of()
+                : Stream.concat(
+                        on.stream().flatMap(disk -> Stored.logs(disk, topics).stream()),
+                        bucket == null ? Stream.of() : Stored.logs(bucket, topics).stream());
     }
 }

@@ -24,6 +24,11 @@ final class CommittedLog {
         end = newEnd;
     }
 
+    /** The batches from the one that holds {@code from} to the one before {@code to}. */
+    List<BatchMark> between(long from, long to) {
+        return from >= Math.min(to, end) ? List.of() : List.copyOf(batches.subMap(from(from), to).values());
+    }
+
     /** The first offset from {@code offset} on at which no batch begins; {@code offset} if there is none. */
     long insideBatch(long offset) {
         for (long inside = offset; inside < end; inside++) {

@@ -32,9 +32,13 @@ final class DiskLog implements ReplicaLog {
         forEach(
                 fromOffset,
                 endOffset,
-                batch -> marks.add(new BatchMark(
-                        batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc())));
+                batch -> marks.add(BatchMark.of(batch)));
         return marks;
+    }
+
+    @Override
+    public long localStartOffset() {
+        return log.localStartOffset();
     }
 
     @Override
@@ -58,7 +62,7 @@ final class DiskLog implements ReplicaLog {
     /** Passes on every record of the log, valid during the call. */
     void forEachRecord(Consumer<LogRecord> action) {
         try (RecordReader reader = new RecordReader(MAX_DECOMPRESSED_BYTES)) {
-            forEach(log.logStartOffset(), log.endOffset(), batch -> {
+            forEach(log.localStartOffset(), log.endOffset(), batch -> {
                 for (RecordIterator records = reader.read(batch); records.hasNext(); ) {
                     action.accept(records.next());
                 }

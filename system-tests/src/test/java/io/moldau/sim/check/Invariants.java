@@ -180,6 +180,16 @@ public final class Invariants {
         return rules(partition).insideBatch(offset);
     }
 
+    /** The committed batches from the one that holds {@code from} to the one before {@code to}. */
+    public List<BatchMark> committed(TopicPartition partition, long from, long to) {
+        return rules(partition).committed(from, to);
+    }
+
+    /** Whether the checks of a partition have ended. */
+    public boolean isSuspended(TopicPartition partition) {
+        return allSuspended || suspended.contains(partition);
+    }
+
     /** Whether a topic is being deleted: until its replicas are gone, brokers may serve what is left of its logs. */
     public boolean isDeleted(String topic) {
         return deleted.contains(topic);

@@ -5,6 +5,7 @@ import io.moldau.broker.partition.Role;
 import io.moldau.controller.cluster.LeaderAndIsr;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -43,6 +44,10 @@ final class PartitionRules {
     /** The highest high watermark that a leader has ever had. */
     long committedEnd() {
         return committed.end();
+    }
+
+    List<BatchMark> committed(long from, long to) {
+        return committed.between(from, to);
     }
 
     /** An offset inside a committed batch: see {@link CommittedLog#insideBatch}. */
@@ -306,7 +311,8 @@ final class PartitionRules {
             if (log == null || seen == null || to <= verifiedTo || retained == Retained.LAST_OF_EACH_KEY) {
                 return;
             }
-            String difference = committed.difference(log, Math.max(verifiedTo, seen.logStartOffset()), to);
+            long start = Math.max(seen.logStartOffset(), log.localStartOffset());
+            String difference = committed.difference(log, Math.max(verifiedTo, start), to);
             if (difference != null) {
                 throw Rule.COMMITTED_STAYS.broken(partition, this + " has " + difference);
             }

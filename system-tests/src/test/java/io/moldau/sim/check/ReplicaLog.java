@@ -8,6 +8,11 @@ public interface ReplicaLog {
     /** The batches from the one that holds {@code fromOffset} to the one before {@code endOffset}, in offset order. */
     List<BatchMark> marks(long fromOffset, long endOffset);
 
+    /** The log of a tiered topic has no batches below this offset, although it may start there. */
+    default long localStartOffset() {
+        return 0;
+    }
+
     /** Exclusive end of what read_committed consumers may read. */
     long lastStableOffset();
 

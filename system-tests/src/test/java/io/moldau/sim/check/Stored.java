@@ -7,6 +7,7 @@ import io.moldau.protocol.record.RecordBatch;
 import io.moldau.protocol.record.RecordBatches;
 import io.moldau.protocol.record.RecordIterator;
 import io.moldau.protocol.record.RecordReader;
+import io.moldau.sim.bucket.SimObjectStore;
 import io.moldau.sim.disk.SimDisk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/** Reads the records that lie on a disk from its files, whatever any broker knows of them. */
+/** Reads the records that lie on a disk or in a bucket from the files, whatever any broker knows of them. */
 final class Stored {
 
     /** A segment of a replica, or of a log that is set aside; not one that waits for its deletion. */
@@ -63,22 +65,47 @@ final class Stored {
         return List.copyOf(logs.values());
     }
 
-    /** Reads up to the first batch that is torn. */
+    /** The logs of these topics that the manifests of a bucket list. */
+    static List<Log> logs(SimObjectStore bucket, Set<String> topics) {
+        List<Log> logs = new ArrayList<>();
+        for (BucketLog listed : BucketLog.all(bucket)) {
+            if (topics.contains(listed.partition().topic())) {
+                Stored log = new Stored();
+                listed.live().stream()
+                        .map(listed::keyOf)
+                        .filter(bucket::has)
+                        .forEach(key -> log.read(ByteBuffer.wrap(bucket.bytes(key))));
+                logs.add(new Log(listed.directory(), listed.partition(), false, log.values, log.values.size()));
+            }
+        }
+        return logs;
+    }
+
+    /** The batches of a segment, up to the first that is torn. */
+    static List<BatchMark> marks(byte[] segment) {
+        List<BatchMark> marks = new ArrayList<>();
+        forEachIntact(ByteBuffer.wrap(segment), batch -> marks.add(BatchMark.of(batch)));
+        return marks;
+    }
+
     private void read(ByteBuffer segment) {
         try (RecordReader reader = new RecordReader(MAX_DECOMPRESSED_BYTES)) {
-            for (int at = 0; at + RecordBatch.HEADER_SIZE <= segment.limit(); ) {
-                int bytes = RecordBatch.LENGTH_OVERHEAD + segment.getInt(at + RecordBatch.LENGTH_AT);
-                if (bytes < RecordBatch.HEADER_SIZE
-                        || bytes > segment.limit() - at
-                        || !isIntact(segment.slice(at, bytes))) {
-                    return;
-                }
-                RecordBatches batches = new RecordBatches(segment.slice(at, bytes));
-                while (batches.next()) {
-                    add(batches.batch(), reader);
-                }
-                at += bytes;
+            forEachIntact(segment, batch -> add(batch, reader));
+        }
+    }
+
+    /** Reads up to the first batch that is torn. */
+    private static void forEachIntact(ByteBuffer segment, Consumer<RecordBatch> action) {
+        for (int at = 0; at + RecordBatch.HEADER_SIZE <= segment.limit(); ) {
+            int bytes = RecordBatch.LENGTH_OVERHEAD + segment.getInt(at + RecordBatch.LENGTH_AT);
+            if (bytes < RecordBatch.HEADER_SIZE || bytes > segment.limit() - at || !isIntact(segment.slice(at, bytes))) {
+                return;
             }
+            RecordBatches batches = new RecordBatches(segment.slice(at, bytes));
+            while (batches.next()) {
+                action.accept(batches.batch());
+            }
+            at += bytes;
         }
     }
 

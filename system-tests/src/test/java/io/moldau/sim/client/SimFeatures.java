@@ -30,11 +30,13 @@ public final class SimFeatures {
     private final RandomGenerator chance;
     private final ClusterClient client;
 
+    private final List<Feature> features;
     private boolean raises;
     private boolean ending;
     private int changes;
 
-    public SimFeatures(World world, SimProcess process) {
+    public SimFeatures(World world, SimProcess process, List<Feature> features) {
+        this.features = features;
         this.loop = process.loop("features");
         this.chance = process.newChance();
         this.client = new ClusterClient(
@@ -70,7 +72,7 @@ public final class SimFeatures {
         if (ending) {
             return;
         }
-        Feature feature = Feature.all().get(chance.nextInt(Feature.all().size()));
+        Feature feature = features.get(chance.nextInt(features.size()));
         UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
                 .featureUpdates(List.of(FeatureUpdateKey.builder()
                         .feature(feature.name())

@@ -37,6 +37,7 @@ public final class SimReader {
 
     private static final int MAX_PAUSE_MS = 60;
     private static final int MAX_STEP_BACK = 30;
+    private static final int FAR_BACK_IN = 4;
 
     /** More than there are clients. */
     private static final int NEXT_PASS = 1_000;
@@ -53,6 +54,7 @@ public final class SimReader {
     private int pass;
 
     private boolean restless;
+    private boolean rewinding;
 
     /** Runs once, before the next poll. */
     private Runnable beforePoll = () -> {};
@@ -115,6 +117,12 @@ public final class SimReader {
     /** Makes the consumer pause and resume partitions, seek back, wait and wake up, at random. */
     public SimReader restless() {
         restless = true;
+        return this;
+    }
+
+    /** Makes a restless consumer now and then seek back to any offset, or to the beginning. */
+    public SimReader rewinding() {
+        rewinding = true;
         return this;
     }
 
@@ -190,7 +198,9 @@ public final class SimReader {
     }
 
     private void seekBack(TopicPartition partition) {
-        long offset = Math.max(0, rules.next(partition) - chance.nextInt(MAX_STEP_BACK));
+        boolean far = rewinding && restless && chance.nextInt(FAR_BACK_IN) == 0;
+        long steps = far ? chance.nextLong(2 * rules.next(partition) + 1) : chance.nextInt(MAX_STEP_BACK);
+        long offset = Math.max(0, rules.next(partition) - steps);
         consumer.seek(partition, offset);
         rules.onSought(partition, offset);
         pass += NEXT_PASS;
