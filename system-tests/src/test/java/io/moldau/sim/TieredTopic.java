@@ -16,6 +16,7 @@ final class TieredTopic {
             Map.entry("remote.log.manager.task.retry.backoff.max.ms", "1000"),
             Map.entry("moldau.remote.cache.bytes", "65536"),
             Map.entry("moldau.remote.cache.chunk.bytes", "1024"),
+            Map.entry("moldau.remote.orphans.recheck.ms", "6000"),
             Map.entry("log.retention.check.interval.ms", "200"),
             Map.entry("log.segment.delete.delay.ms", "500"));
 

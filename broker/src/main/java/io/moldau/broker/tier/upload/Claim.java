@@ -92,7 +92,8 @@ final class Claim implements Duty {
     private CompletableFuture<Long> claim(Manifest found, int epoch) {
         String obstacle = manifests.obstacle();
         if (obstacle != null) {
-            return failedFuture(new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
+            return failedFuture(
+                    new IOException(replica.objects().key(RemotePartition.MANIFEST) + " is left alone: " + obstacle));
         }
         long common = Lineage.commonEnd(log, found);
         // A former leader has deleted records. Those that this log has got since then at the same offsets are others.
@@ -102,7 +103,7 @@ final class Claim implements Duty {
                         ? manifests.write(agreed)
                         : failedFuture(new IOException("the leader has changed")))
                 .thenApply(written -> {
-                    orphans.onClaim();
+                    orphans.requestTwice();
                     return written.endOffset();
                 });
     }
@@ -119,13 +120,18 @@ final class Claim implements Duty {
         return replica.objects().allSegments(found).thenCompose(all -> {
             // Nothing is kept below the start: the next upload begins with the batch that has it.
             List<RemoteSegment> kept = new ArrayList<>(common <= start ? List.of() : below(all, common));
-            List<RemoteSegment> diverged = all.stream().filter(each -> each.endOffset() > end).toList();
-            CompletableFuture<?> cut = common > start && !diverged.isEmpty() && diverged.get(0).baseOffset() < common
-                    ? new SegmentCopy(replica, found).cut(diverged.get(0), common).thenAccept(kept::add)
-                    : completedFuture(null);
+            List<RemoteSegment> diverged =
+                    all.stream().filter(each -> each.endOffset() > end).toList();
+            CompletableFuture<?> cut =
+                    common > start && !diverged.isEmpty() && diverged.get(0).baseOffset() < common
+                            ? new SegmentCopy(replica, found)
+                                    .cut(diverged.get(0), common)
+                                    .thenAccept(kept::add)
+                            : completedFuture(null);
             long keptStart = common <= start ? start : found.startOffset();
             return cut.thenCompose(done -> setAside(found, diverged, common))
-                    .thenApply(next -> listing(next, kept, common <= start ? -1 : common).withOffsets(keptStart, end, found.epochs()));
+                    .thenApply(next -> listing(next, kept, common <= start ? -1 : common)
+                            .withOffsets(keptStart, end, found.epochs()));
         });
     }
 
@@ -135,7 +141,8 @@ final class Claim implements Duty {
      */
     private CompletableFuture<Manifest> revive(Manifest found, long common) {
         List<EpochStart> epochs = log.epochs().entries();
-        ToLongFunction<Manifest.SetAside> reach = each -> Lineage.commonEnd(epochs, each.epochs(), Math.min(log.endOffset(), each.page().endOffset()));
+        ToLongFunction<Manifest.SetAside> reach = each -> Lineage.commonEnd(
+                epochs, each.epochs(), Math.min(log.endOffset(), each.page().endOffset()));
         Manifest.SetAside own = found.setAside().stream()
                 .filter(each -> each.page().baseOffset() <= common && reach.applyAsLong(each) > common)
                 .max(Comparator.comparingLong(reach))
@@ -145,21 +152,27 @@ final class Claim implements Duty {
         }
         long border = own.page().baseOffset();
         RemotePartition objects = replica.objects();
-        return objects.allSegments(found).thenCompose(all -> objects.segmentsOf(own.page()).thenCompose(revived -> {
-            List<RemoteSegment> kept = new ArrayList<>(below(all, border));
-            long start = Math.max(found.startOffset(), log.logStartOffset());
-            if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
-                return lacks(common);
-            }
-            List<RemoteSegment> others = all.subList(kept.size(), all.size());
-            kept.addAll(revived);
-            List<Manifest.SetAside> rest = found.setAside().stream().filter(each -> !each.equals(own)).toList();
-            // Stored on its own, so that the next round finds the pages and compares again.
-            return setAside(found.withSetAside(rest), others, common)
-                    .thenCompose(next -> manifests.write(listing(next, kept, border)
-                            .withOffsets(Math.min(start, log.logStartOffset()), own.page().endOffset(), own.epochs())))
-                    .thenCompose(written -> agree(written, reach.applyAsLong(own)));
-        }));
+        return objects.allSegments(found)
+                .thenCompose(all -> objects.segmentsOf(own.page()).thenCompose(revived -> {
+                    List<RemoteSegment> kept = new ArrayList<>(below(all, border));
+                    long start = Math.max(found.startOffset(), log.logStartOffset());
+                    if ((kept.isEmpty() ? start : kept.get(kept.size() - 1).endOffset()) < border) {
+                        return lacks(common);
+                    }
+                    List<RemoteSegment> others = all.subList(kept.size(), all.size());
+                    kept.addAll(revived);
+                    List<Manifest.SetAside> rest = found.setAside().stream()
+                            .filter(each -> !each.equals(own))
+                            .toList();
+                    // Stored on its own, so that the next round finds the pages and compares again.
+                    return setAside(found.withSetAside(rest), others, common)
+                            .thenCompose(next -> manifests.write(listing(next, kept, border)
+                                    .withOffsets(
+                                            Math.min(start, log.logStartOffset()),
+                                            own.page().endOffset(),
+                                            own.epochs())))
+                            .thenCompose(written -> agree(written, reach.applyAsLong(own)));
+                }));
     }
 
     private static List<RemoteSegment> below(List<RemoteSegment> segments, long offset) {
@@ -168,7 +181,9 @@ final class Claim implements Duty {
 
     /** With these segments, which begin as the manifest's own do; its pages stay as far as they have only those. */
     private static Manifest listing(Manifest manifest, List<RemoteSegment> segments, long unchangedEnd) {
-        List<ManifestPage> pages = manifest.pages().stream().filter(page -> page.endOffset() <= unchangedEnd).toList();
+        List<ManifestPage> pages = manifest.pages().stream()
+                .filter(page -> page.endOffset() <= unchangedEnd)
+                .toList();
         int paged = pages.stream().mapToInt(ManifestPage::segments).sum();
         return manifest.withSegments(pages, segments.subList(paged, segments.size()));
     }
@@ -177,23 +192,26 @@ final class Claim implements Duty {
         if (diverged.isEmpty()) {
             return completedFuture(found);
         }
-        return replica.objects().putPage(ObjectNames.page(found, replica.ports().random()), diverged).thenApply(page -> {
-            LOG.warn(
-                    "{}: the leader does not have the bucket's records from offset {} to {}, as after an unclean election."
-                            + " They are set aside in {} until retention passes them",
-                    log.partition(),
-                    Math.max(common, page.baseOffset()),
-                    page.endOffset() - 1,
-                    replica.objects().key(page.name()));
-            List<Manifest.SetAside> all = new ArrayList<>(found.setAside());
-            all.add(new Manifest.SetAside(replica.ports().clock().wallMs(), found.epochs(), page));
-            return found.withSetAside(all);
-        });
+        return replica.objects()
+                .putPage(ObjectNames.page(found, replica.ports().random()), diverged)
+                .thenApply(page -> {
+                    LOG.warn(
+                            "{}: the leader does not have the bucket's records from offset {} to {}, as after an unclean election."
+                                    + " They are set aside in {} until retention passes them",
+                            log.partition(),
+                            Math.max(common, page.baseOffset()),
+                            page.endOffset() - 1,
+                            replica.objects().key(page.name()));
+                    List<Manifest.SetAside> all = new ArrayList<>(found.setAside());
+                    all.add(new Manifest.SetAside(replica.ports().clock().wallMs(), found.epochs(), page));
+                    return found.withSetAside(all);
+                });
     }
 
     private <T> CompletableFuture<T> lacks(long offset) {
         long localStart = log.localStartOffset();
-        return failedFuture(new IOException(replica.ports().store().name() + " lacks " + new OffsetRange(offset, localStart)
-                + ", which have left the disk. Check " + RemoteConfig.URL + "; if they are lost, delete the records before offset " + localStart));
+        return failedFuture(new IOException(replica.ports().store().name() + " lacks "
+                + new OffsetRange(offset, localStart) + ", which have left the disk. Check " + RemoteConfig.URL
+                + "; if they are lost, delete the records before offset " + localStart));
     }
 }

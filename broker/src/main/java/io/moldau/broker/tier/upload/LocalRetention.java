@@ -61,13 +61,17 @@ final class LocalRetention implements Duty {
         if (dueEnd < firstEnd) {
             sealIfIdle(segments);
             return null;
+        } else if (dueEnd <= log.logStartOffset()) {
+            return null; // they go without a proof
         } else if (firstEnd > Math.min(log.highWatermark(), log.recoveryPoint()) || !isWorthReading(firstEnd, dueEnd)) {
             return null;
         }
         int truncations = log.integrity().truncations();
         return replica.manifests().read().thenCompose(manifest -> {
             pause(dueEnd);
-            return manifest != null && Tiering.isOn(replica) && truncations == log.integrity().truncations()
+            return manifest != null
+                            && Tiering.isOn(replica)
+                            && truncations == log.integrity().truncations()
                     ? deleteProven(manifest, dueEnd)
                     : completedFuture(0);
         });
@@ -98,7 +102,10 @@ final class LocalRetention implements Duty {
                 && segments.get(0).sizeInBytes() > 0
                 && !limits.copyDisabled()
                 && limits.localMaxAgeMs() >= 0
-                && idleMs > Math.max(limits.localMaxAgeMs(), replica.ports().config().get().intervalMs())) {
+                && idleMs
+                        > Math.max(
+                                limits.localMaxAgeMs(),
+                                replica.ports().config().get().intervalMs())) {
             log.integrity().seal(log.config().segments());
         }
     }
@@ -143,11 +150,13 @@ final class LocalRetention implements Duty {
             return completedFuture(0);
         }
         log.tier().setUploadedEnd(provenEnd);
-        return log.tier().deleteLocalBelow(Math.min(dueEnd, provenEnd), log.config().segments())
+        return log.tier()
+                .deleteLocalBelow(Math.min(dueEnd, provenEnd), log.config().segments())
                 .thenApply(deleted -> {
                     if (deleted > 0) {
                         // The uploads move, so the next ones are near.
-                        pauseMs = Math.min(pauseMs, replica.ports().config().get().retryMs());
+                        pauseMs =
+                                Math.min(pauseMs, replica.ports().config().get().retryMs());
                         pausedUntilMs = replica.ports().clock().monotonicMs() + pauseMs;
                     }
                     return deleted;

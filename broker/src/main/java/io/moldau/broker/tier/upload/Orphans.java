@@ -16,24 +16,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's sweep: deletes the objects and unfinished uploads of which the manifest proves that no manifest will list
- * them (see {@link ObjectNames}), and nothing else.
+ * The sweep: deletes the objects and unfinished uploads of which the manifest proves that no manifest will list them (see
+ * {@link ObjectNames}), and nothing else. The proof holds for any reader, so a former leader sweeps after its own failed
+ * upload, which its successor may have missed.
  */
 final class Orphans implements Duty {
-    /** The passes between the sweep after a claim and its repetition, which finds what has landed late. */
-    static final int REPEAT_PASSES = 20;
-
-    /** The passes between later sweeps, as long as the manifest changes. */
-    static final int RARE_PASSES = 2_880;
+    /** The pauses of a repetition between two sweeps without a cause: a day by default. */
+    static final int RARE_PAUSES = 144;
 
     private final TieredReplica replica;
+    private final Turn turn;
     private boolean requested;
     private boolean repeats;
-    private long sweptMs;
-    private long sweptGeneration;
 
-    Orphans(TieredReplica replica) {
+    /** On the monotonic clock. */
+    private long sweptMs;
+
+    /** Of the manifest at the last sweep without a cause. An idle partition gets one such sweep. */
+    private long rareGeneration;
+
+    Orphans(TieredReplica replica, Turns turns) {
         this.replica = replica;
+        this.turn = new Turn(replica, turns);
         this.sweptMs = replica.ports().clock().monotonicMs();
     }
 
@@ -43,7 +47,7 @@ final class Orphans implements Duty {
     }
 
     /** Asks for a sweep and its repetition: failed requests, and those of former leaders, may still take effect. */
-    void onClaim() {
+    void requestTwice() {
         requested = true;
         repeats = true;
     }
@@ -56,34 +60,51 @@ final class Orphans implements Duty {
     @Override
     public @Nullable CompletableFuture<?> step() {
         Manifest claimed = Tiering.claimed(replica);
-        if (claimed == null || claimed.generation() == 0) {
+        // A leader claims first: that decides the objects of the upload that has failed.
+        if (!Tiering.isUsable(replica) || (claimed == null && Tiering.isInCharge(replica))) {
             return null;
         }
         long nowMs = replica.ports().clock().monotonicMs();
-        long passes = (nowMs - sweptMs) / replica.ports().config().get().intervalMs();
-        if (!requested
-                && !(repeats && passes >= REPEAT_PASSES)
-                && !(claimed.generation() != sweptGeneration && passes >= RARE_PASSES)) {
+        long pauses = (nowMs - sweptMs)
+                / replica.ports().config().get().settings().getLong("moldau.remote.orphans.recheck.ms");
+        boolean hasCause = requested || (repeats && pauses > 0);
+        if (!hasCause && (claimed == null || claimed.generation() == rareGeneration || pauses < RARE_PAUSES)) {
             return null;
         }
-        RemotePartition objects = replica.objects();
-        // The manifest is read last: a listing could show the objects of one that has since been deleted and begun anew.
-        return objects.listAll()
-                .thenCompose(keys -> objects.bucket()
-                        .call(store -> store.unfinished(objects.directory()))
-                        .thenCompose(unfinished -> replica.manifests().read().thenCompose(manifest ->
-                                manifest == null || Tiering.claimed(replica) == null
-                                        ? completedFuture(null)
-                                        : sweep(manifest, keys, unfinished))))
-                .thenRun(() -> {
+        return turn.take(
+                0,
+                () -> sweep().thenRun(() -> {
                     repeats &= requested;
                     requested = false;
                     sweptMs = nowMs;
-                    sweptGeneration = claimed.generation();
-                });
+                    if (!hasCause && claimed != null) {
+                        rareGeneration = claimed.generation();
+                    }
+                }));
     }
 
-    private CompletableFuture<Void> sweep(Manifest manifest, List<String> keys, List<ObjectStore.Unfinished> unfinished) {
+    @Override
+    public boolean isWaiting() {
+        return turn.isAwaited();
+    }
+
+    /** The manifest is read last: an earlier one may since have been deleted, and its generations begun anew. */
+    private CompletableFuture<Void> sweep() {
+        RemotePartition objects = replica.objects();
+        return objects.listAll()
+                .thenCompose(keys -> objects.bucket()
+                        .call(store -> store.unfinished(objects.directory()))
+                        .thenCompose(unfinished -> replica.manifests()
+                                .read()
+                                .thenCompose(manifest -> manifest != null
+                                                && manifest.clusterId()
+                                                        .equals(replica.ports().clusterId())
+                                        ? sweep(manifest, keys, unfinished)
+                                        : completedFuture(null))));
+    }
+
+    private CompletableFuture<Void> sweep(
+            Manifest manifest, List<String> keys, List<ObjectStore.Unfinished> unfinished) {
         RemotePartition objects = replica.objects();
         List<ManifestPage> pages = Stream.concat(
                         manifest.pages().stream(), manifest.setAside().stream().map(Manifest.SetAside::page))
@@ -91,7 +112,8 @@ final class Orphans implements Duty {
         CompletableFuture<Void> swept = objects.segmentsOf(pages).thenCompose(older -> {
             Set<String> listed = new HashSet<>();
             pages.forEach(page -> listed.add(objects.key(page.name())));
-            Stream.concat(older.stream(), manifest.segments().stream()).forEach(each -> listed.addAll(objects.keysOf(each)));
+            Stream.concat(older.stream(), manifest.segments().stream())
+                    .forEach(each -> listed.addAll(objects.keysOf(each)));
             List<String> orphans = keys.stream()
                     .filter(key -> !listed.contains(key) && isDecided(manifest, key))
                     .toList();
@@ -106,6 +128,7 @@ final class Orphans implements Duty {
     }
 
     private boolean isDecided(Manifest manifest, String key) {
-        return ObjectNames.isDecidedBy(manifest, key.substring(replica.objects().directory().length()));
+        return ObjectNames.isDecidedBy(
+                manifest, key.substring(replica.objects().directory().length()));
     }
 }

@@ -17,6 +17,7 @@ import io.moldau.config.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,12 @@ public final class RemoteRetention implements Duty {
     /** The first segment of a page, so that a pass needs no request to see that nothing is due. */
     private @Nullable Oldest oldest;
 
+    /** The local segment inside of which the bucket ends, so that a pass reads no file either. */
+    private @Nullable Shared shared;
+
     private record Oldest(ManifestPage page, RemoteSegment segment) {}
+
+    private record Shared(SegmentExtent segment, long end, long bytes) {}
 
     RemoteRetention(TieredReplica replica, Orphans orphans, UploadMeter meter) {
         this.replica = replica;
@@ -44,18 +50,30 @@ public final class RemoteRetention implements Duty {
 
     /** What retention does with each segment in the bucket, oldest first. On the partition's loop; reads all pages. */
     public static CompletableFuture<List<SegmentRetention>> explain(TieredReplica replica, long nowMs) {
-        return replica.objects().manifest().thenCompose(stored -> stored == null
-                ? completedFuture(List.<SegmentRetention>of())
-                : replica.objects().allSegments(stored.manifest())
-                        .thenApply(segments -> decide(replica.log(), stored.manifest(), segments, nowMs).toList()));
+        return replica.objects()
+                .manifest()
+                .thenCompose(stored -> stored == null
+                        ? completedFuture(List.<SegmentRetention>of())
+                        : replica.objects()
+                                .allSegments(stored.manifest())
+                                .thenApply(segments -> decide(
+                                                replica.log(),
+                                                sizeInBytes(replica.log(), stored.manifest()),
+                                                segments,
+                                                nowMs)
+                                        .toList()));
     }
 
-    private static Stream<SegmentRetention> decide(Log log, Manifest manifest, List<RemoteSegment> oldest, long nowMs) {
-        TopicConfig.Retention rules = log.config().retention();
-        long totalBytes = rules.maxBytes() < 0 ? 0 : sizeInBytes(log, manifest);
-        var retention = new Retention(rules, log.logStartOffset(), Long.MAX_VALUE, nowMs, totalBytes);
-        return oldest.stream().map(each -> retention.explainNext(
-                each.baseOffset(), each.endOffset(), each.sizeInBytes(), each.maxTimestampMs(), each.lastAppendMs()));
+    private static Stream<SegmentRetention> decide(Log log, long totalBytes, List<RemoteSegment> oldest, long nowMs) {
+        var retention =
+                new Retention(log.config().retention(), log.logStartOffset(), Long.MAX_VALUE, nowMs, totalBytes);
+        return oldest.stream()
+                .map(each -> retention.explainNext(
+                        each.baseOffset(),
+                        each.endOffset(),
+                        each.sizeInBytes(),
+                        each.maxTimestampMs(),
+                        each.lastAppendMs()));
     }
 
     /**
@@ -63,16 +81,27 @@ public final class RemoteRetention implements Duty {
      * partition's loop; may read a few headers.
      */
     public static long sizeInBytes(Log log, Manifest manifest) {
+        return sizeInBytes(log, manifest, segment -> Uploads.bytesBelow(log, segment, manifest.endOffset()));
+    }
+
+    /** Asks {@code uploadedBytes} about a local segment inside of which the bucket ends. */
+    private static long sizeInBytes(Log log, Manifest manifest, ToLongFunction<SegmentExtent> uploadedBytes) {
         long end = manifest.endOffset();
-        long localBytes = 0;
+        long bytes = manifest.sizeInBytes();
         for (SegmentExtent each : log.describeSegments(Segment::extent)) {
-            if (each.baseOffset() >= end || (each.endOffset() > end && end < log.localStartOffset())) {
-                localBytes += each.logBytes();
-            } else if (each.endOffset() > end) {
-                localBytes += each.logBytes() - Uploads.bytesBelow(log, each, end);
+            if (each.endOffset() > end) {
+                boolean isShared = each.baseOffset() < end && end >= log.localStartOffset();
+                bytes += each.logBytes() - (isShared ? uploadedBytes.applyAsLong(each) : 0);
             }
         }
-        return manifest.sizeInBytes() + localBytes;
+        return bytes;
+    }
+
+    private long uploadedBytes(SegmentExtent segment, long end) {
+        if (shared == null || shared.end() != end || !segment.continues(shared.segment())) {
+            shared = new Shared(segment, end, Uploads.bytesBelow(log, segment, end));
+        }
+        return shared.bytes();
     }
 
     @Override
@@ -117,7 +146,10 @@ public final class RemoteRetention implements Duty {
 
     /** The end of those of the oldest segments that retention deletes; -1 if it keeps the first. */
     private long startAfter(Manifest manifest, List<RemoteSegment> segments) {
-        return decide(log, manifest, segments, replica.ports().clock().wallMs())
+        long totalBytes = log.config().retention().maxBytes() < 0
+                ? 0
+                : sizeInBytes(log, manifest, segment -> uploadedBytes(segment, manifest.endOffset()));
+        return decide(log, totalBytes, segments, replica.ports().clock().wallMs())
                 .takeWhile(each -> each.reason().isDeletable())
                 .mapToLong(SegmentRetention::endOffset)
                 .max()
@@ -135,20 +167,29 @@ public final class RemoteRetention implements Duty {
     /** Stores a manifest without what lies below the start, and then deletes that. */
     private CompletableFuture<Void> follow(Manifest manifest, long start) {
         Manifest shorter = manifest.withOffsets(start, Math.max(start, manifest.endOffset()), manifest.epochs())
-                .withSetAside(manifest.setAside().stream().filter(aside -> !hasExpired(aside)).toList());
+                .withSetAside(manifest.setAside().stream()
+                        .filter(aside -> !hasExpired(aside))
+                        .toList());
         List<ManifestPage> pages = new ArrayList<>(manifest.pages());
-        // The objects of whole pages are left to the sweep, which need not read these pages.
-        boolean needsSweep = pages.removeIf(page -> page.endOffset() <= start)
-                || shorter.setAside().size() < manifest.setAside().size();
         List<String> keys = new ArrayList<>();
+        boolean dropsPages = pages.size() > 1 && pages.get(1).baseOffset() < start;
+        if (dropsPages) {
+            // Their objects are left to a sweep, which need not read them.
+            pages.removeIf(page -> page.endOffset() <= start);
+        }
+        boolean needsSweep =
+                dropsPages || shorter.setAside().size() < manifest.setAside().size();
         return trimFirst(pages, shorter, keys)
-                .thenCompose(trimmed -> replica.manifests().write(shorter.withSegments(pages, kept(manifest.segments(), start, keys))))
+                .thenCompose(trimmed ->
+                        replica.manifests().write(shorter.withSegments(pages, kept(manifest.segments(), start, keys))))
                 .thenCompose(written -> {
                     if (needsSweep) {
                         orphans.request();
                     }
                     meter.deleteRequested(log.partition().topic(), manifest.segmentCount() - written.segmentCount());
-                    return keys.isEmpty() ? completedFuture(null) : replica.objects().bucket().call(store -> store.delete(keys));
+                    return keys.isEmpty()
+                            ? completedFuture(null)
+                            : replica.objects().bucket().call(store -> store.delete(keys));
                 })
                 .whenComplete((deleted, error) -> {
                     if (error != null) {
@@ -158,7 +199,7 @@ public final class RemoteRetention implements Duty {
                 });
     }
 
-    /** Replaces the first of the pages by one without the segments below the start. */
+    /** Removes the segments below the start from the first of the pages, which makes it another page or none. */
     private CompletableFuture<?> trimFirst(List<ManifestPage> pages, Manifest basis, List<String> keys) {
         if (pages.isEmpty() || pages.get(0).baseOffset() >= basis.startOffset()) {
             return completedFuture(null);
@@ -170,10 +211,15 @@ public final class RemoteRetention implements Duty {
                 return completedFuture(null);
             }
             keys.add(objects.key(pages.get(0).name()));
-            return objects.putPage(ObjectNames.page(basis, replica.ports().random()), kept).thenAccept(page -> {
-                pages.set(0, page);
-                oldest = new Oldest(page, kept.get(0));
-            });
+            if (kept.isEmpty()) {
+                pages.remove(0);
+                return completedFuture(null);
+            }
+            return objects.putPage(ObjectNames.page(basis, replica.ports().random()), kept)
+                    .thenAccept(page -> {
+                        pages.set(0, page);
+                        oldest = new Oldest(page, kept.get(0));
+                    });
         });
     }
 

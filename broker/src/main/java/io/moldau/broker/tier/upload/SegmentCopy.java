@@ -23,6 +23,7 @@ import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
+import io.moldau.protocol.record.RecordBatch;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -69,7 +70,8 @@ final class SegmentCopy {
             long lastAppendMs,
             List<AbortedTransaction> aborted,
             byte @Nullable [] snapshot,
-            Predicate<OffsetRange> mayLack) {}
+            Predicate<OffsetRange> mayLack,
+            Predicate<RecordBatch> hasWrongEpoch) {}
 
     SegmentCopy(TieredReplica replica, Manifest basis) {
         this.replica = replica;
@@ -88,8 +90,9 @@ final class SegmentCopy {
      * Copies a local segment from a batch on, and asks for an audit if it meets damage.
      *
      * @param offsets up to the segment's end, which is at most the last stable offset
+     * @param checksEpochs whether to compare the batches' leader epochs, which no checksum covers, with the log's
      */
-    CompletableFuture<RemoteSegment> upload(Sealed local, long position, OffsetRange offsets) {
+    CompletableFuture<RemoteSegment> upload(Sealed local, long position, OffsetRange offsets, boolean checksEpochs) {
         Log log = replica.log();
         Quarantine quarantine = log.integrity().quarantine();
         OffsetRange damaged = quarantine.firstDamaged(offsets.start(), offsets.end());
@@ -99,19 +102,33 @@ final class SegmentCopy {
         List<AbortedTransaction> aborted = log.abortedTransactions(offsets);
         long lastAppendMs = local.segment().lastAppendMs();
         Predicate<OffsetRange> mayLack = gap -> log.compaction().mayHaveGaps() || quarantine.isAcceptedGap(gap);
+        Predicate<RecordBatch> hasWrongEpoch =
+                checksEpochs ? log.epochs().contradiction(log.compaction().mayHaveGaps()) : batch -> false;
         String path = local.segment().logPath();
         return inDirectory(() -> Optional.ofNullable(localSnapshot(offsets.end())))
-                .thenCompose(snapshot -> withFile(path, Disk.Access.READ, file -> copy(file, new Source(
-                        position, local.sizeInBytes(), offsets, lastAppendMs, aborted, snapshot.orElse(null), mayLack))))
+                .thenCompose(snapshot -> withFile(
+                        path,
+                        Disk.Access.READ,
+                        file -> copy(
+                                file,
+                                new Source(
+                                        position,
+                                        local.sizeInBytes(),
+                                        offsets,
+                                        lastAppendMs,
+                                        aborted,
+                                        snapshot.orElse(null),
+                                        mayLack,
+                                        hasWrongEpoch))))
                 .whenComplete((segment, error) -> {
-                    if (error != null && isDamage(error.getCause()) && !replica.hasEnded() && log.integrity().isCurrent(local)) {
+                    if (error != null
+                            && isDamage(error.getCause())
+                            && !replica.hasEnded()
+                            && log.integrity().isCurrent(local)) {
                         quarantine.suspect(local.offsets());
                     }
                 })
-                // Damage is no defect of this process.
-                .exceptionallyCompose(error -> failedFuture(error.getCause() instanceof CorruptSegmentException damage
-                        ? new IOException(damage.getMessage(), damage)
-                        : error))
+                .exceptionallyCompose(SegmentCopy::asFailure)
                 .thenCompose(segment -> log.integrity().isCurrent(local) && !quarantine.isDamaged(offsets)
                         ? completedFuture(segment)
                         : failedFuture(new IOException("the segment of " + offsets + " has changed meanwhile")));
@@ -124,20 +141,42 @@ final class SegmentCopy {
                         || error instanceof EOFException);
     }
 
+    /** Damage is no defect of this process. */
+    private static CompletableFuture<RemoteSegment> asFailure(Throwable error) {
+        return failedFuture(
+                error.getCause() instanceof CorruptSegmentException damage
+                        ? new IOException(damage.getMessage(), damage)
+                        : error);
+    }
+
     /** Copies the batches of a remote segment below an offset, by way of a file. */
     CompletableFuture<RemoteSegment> cut(RemoteSegment whole, long endOffset) {
         String path = context.directory() + "/" + CUT_FILE;
         var offsets = new OffsetRange(whole.baseOffset(), endOffset);
         return abortedOf(whole, endOffset)
-                .thenCompose(aborted -> withFile(path, Disk.Access.WRITE, file -> objects.bucket()
-                        .call(store -> store.download(objects.key(whole, SegmentFiles.LOG), 0, whole.sizeInBytes(), file, 0))
-                        .thenCompose(downloaded -> copy(file, new Source(
-                                0, whole.sizeInBytes(), offsets, whole.lastAppendMs(), aborted, null, gap -> true)))))
+                .thenCompose(aborted -> withFile(
+                        path,
+                        Disk.Access.WRITE,
+                        file -> objects.bucket()
+                                .call(store -> store.download(
+                                        objects.key(whole, SegmentFiles.LOG), 0, whole.sizeInBytes(), file, 0))
+                                .thenCompose(downloaded -> copy(
+                                        file,
+                                        new Source(
+                                                0,
+                                                whole.sizeInBytes(),
+                                                offsets,
+                                                whole.lastAppendMs(),
+                                                aborted,
+                                                null,
+                                                gap -> true,
+                                                batch -> false)))))
                 .whenComplete((segment, error) -> {
                     if (!context.isClosed()) {
                         context.deleteLater(List.of(path), 0);
                     }
-                });
+                })
+                .exceptionallyCompose(SegmentCopy::asFailure);
     }
 
     /** They stay aborted even if the log has lost their markers. */
@@ -173,15 +212,17 @@ final class SegmentCopy {
         if (snapshot != null) {
             return scan(file, source, null).thenCompose(scan -> send(file, source, scan, snapshot));
         }
-        return producersAt(source.offsets().start()).thenCompose(producers -> scan(file, source, producers)
-                .thenCompose(scan -> send(file, source, scan, bytesOf(producers.snapshot()))));
+        return producersAt(source.offsets().start())
+                .thenCompose(producers -> scan(file, source, producers)
+                        .thenCompose(scan -> send(file, source, scan, bytesOf(producers.snapshot()))));
     }
 
     /** From the remote segment that ends there, or else from the disk. Without either, earlier producers are unknown. */
     private CompletableFuture<ProducerStates> producersAt(long offset) {
         return objects.segmentAt(basis, offset - 1)
                 .thenCompose(before -> before != null && before.endOffset() == offset
-                        ? objects.read(objects.key(before, SegmentFiles.SNAPSHOT)).thenApply(Optional::of)
+                        ? objects.read(objects.key(before, SegmentFiles.SNAPSHOT))
+                                .thenApply(Optional::of)
                         : inDirectory(() -> Optional.ofNullable(localSnapshot(offset))))
                 .thenApply(snapshot -> {
                     var producers = new ProducerStates(context.services().maxProducers());
@@ -198,10 +239,19 @@ final class SegmentCopy {
 
     private CompletableFuture<SegmentScan> scan(DiskFile file, Source source, @Nullable ProducerStates producers) {
         var scanned = new CompletableFuture<SegmentScan>();
-        continueScan(new SegmentScan(file, source.position(), source.endPosition(), source.offsets(), producers), scanned);
+        continueScan(
+                new SegmentScan(
+                        file,
+                        source.position(),
+                        source.endPosition(),
+                        source.offsets(),
+                        source.hasWrongEpoch(),
+                        producers),
+                scanned);
         return scanned.thenApply(scan -> {
             if (!source.mayLack().test(scan.gapAtEnd())) {
-                throw new CorruptSegmentException(String.valueOf(file), source.endPosition(), scan.gapAtEnd() + " are missing");
+                throw new CorruptSegmentException(
+                        String.valueOf(file), source.endPosition(), scan.gapAtEnd() + " are missing");
             }
             return scan;
         });
@@ -230,7 +280,8 @@ final class SegmentCopy {
         sent = segment;
         String key = objects.key(segment, SegmentFiles.LOG);
         return CompletableFuture.allOf(
-                        objects.bucket().call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())),
+                        objects.bucket()
+                                .call(store -> store.upload(key, file, source.position(), segment.sizeInBytes())),
                         put(segment, SegmentFiles.OFFSET_INDEX, scan.offsetIndex()),
                         put(segment, SegmentFiles.TIME_INDEX, scan.timeIndex()),
                         put(segment, SegmentFiles.SNAPSHOT, snapshot),
@@ -245,17 +296,24 @@ final class SegmentCopy {
     }
 
     /** An open file stays readable if the log moves or is deleted, so neither has to wait for the store. */
-    private <T> CompletableFuture<T> withFile(String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
+    private <T> CompletableFuture<T> withFile(
+            String path, Disk.Access access, Function<DiskFile, CompletableFuture<T>> use) {
         return inDirectory(() -> context.disk().open(path, access))
-                .thenCompose(file -> completedFuture(file).thenCompose(use).whenComplete((result, error) -> close(file)));
+                .thenCompose(
+                        file -> completedFuture(file).thenCompose(use).whenComplete((result, error) -> close(file)));
     }
 
     /** Off the loop: the last close of a deleted file frees its blocks. */
     private void close(DiskFile file) {
-        replica.ports().background().run(() -> {
-            file.close();
-            return file;
-        }, replica.loop(), (closed, error) -> {});
+        replica.ports()
+                .background()
+                .run(
+                        () -> {
+                            file.close();
+                            return file;
+                        },
+                        replica.loop(),
+                        (closed, error) -> {});
     }
 
     private <T> CompletableFuture<T> inDirectory(Callable<T> work) {

@@ -12,6 +12,7 @@ import io.moldau.protocol.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class SegmentScan {
     private final DiskFile file;
     private final long startPosition;
     private final OffsetRange offsets;
+    private final Predicate<RecordBatch> hasWrongEpoch;
     private final @Nullable ProducerStates producers;
     private final BatchCursor cursor = new BatchCursor(WINDOW_BYTES);
     private final BatchChecksum checksum = new BatchChecksum(INDEX_INTERVAL_BYTES);
@@ -52,10 +54,17 @@ final class SegmentScan {
      * @param offsets the first batch may begin below them; the scan ends with them, or at {@code endPosition}
      * @param producers takes the batches, if the snapshot has to be built
      */
-    SegmentScan(DiskFile file, long startPosition, long endPosition, OffsetRange offsets, @Nullable ProducerStates producers) {
+    SegmentScan(
+            DiskFile file,
+            long startPosition,
+            long endPosition,
+            OffsetRange offsets,
+            Predicate<RecordBatch> hasWrongEpoch,
+            @Nullable ProducerStates producers) {
         this.file = file;
         this.startPosition = startPosition;
         this.offsets = offsets;
+        this.hasWrongEpoch = hasWrongEpoch;
         this.producers = producers;
         this.baseOffset = offsets.start();
         this.nextOffset = offsets.start();
@@ -96,6 +105,8 @@ final class SegmentScan {
         } else if ((sizeInBytes == 0 ? batch.lastOffset() < nextOffset : !batch.follows(nextOffset))
                 || batch.lastOffset() >= offsets.end()) {
             throw damage("offset " + batch.baseOffset() + " cannot follow " + (nextOffset - 1));
+        } else if (hasWrongEpoch.test(batch)) {
+            throw damage("the batch at offset " + nextOffset + " has another leader epoch than the log has noted");
         }
         if (sizeInBytes == 0) {
             baseOffset = Math.min(baseOffset, batch.baseOffset());
@@ -148,7 +159,8 @@ final class SegmentScan {
     }
 
     RemoteSegment describe(String name, long lastAppendMs, int aborted) {
-        return new RemoteSegment(name, baseOffset, offsets.end(), sizeInBytes, maxTimestamp, lastAppendMs, crc.getValue(), aborted);
+        return new RemoteSegment(
+                name, baseOffset, offsets.end(), sizeInBytes, maxTimestamp, lastAppendMs, crc.getValue(), aborted);
     }
 
     byte[] offsetIndex() {

@@ -32,7 +32,8 @@ final class Tiering {
         return isInCharge(replica) ? replica.manifests().claimed() : null;
     }
 
-    private static boolean isUsable(TieredReplica replica) {
+    /** Whether the log is open, and its settings are known to be its own. */
+    static boolean isUsable(TieredReplica replica) {
         Log log = replica.log();
         return !replica.hasEnded()
                 && !log.integrity().context().isClosed()

@@ -8,10 +8,10 @@ import java.util.List;
 public record UploadDuties(UploadTurns turns, UploadMeter meter) {
     /** The duties of one replica, in their order. On its loop. */
     public List<Duty> of(TieredReplica replica) {
-        var orphans = new Orphans(replica);
+        var orphans = new Orphans(replica, turns.sweeps);
         return List.of(
                 new Claim(replica, orphans),
-                new Uploads(replica, turns, meter),
+                new Uploads(replica, turns.uploads, orphans, meter),
                 new RemoteRetention(replica, orphans, meter),
                 new LocalRetention(replica),
                 orphans);

@@ -1,88 +1,30 @@
 package io.moldau.broker.tier.upload;
 
 import io.moldau.config.RemoteConfig;
-import io.moldau.config.Settings;
 import io.moldau.protocol.runtime.Clock;
 import io.moldau.protocol.runtime.Loop;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.function.Supplier;
 
-/**
- * Gives the replicas of a broker their turns to upload, in the order of their requests: a few at once, and at a limited
- * rate. Safe from any thread; one loop owns the state.
- */
+/** Bounds the uploads and the sweeps of all replicas of a broker. Safe from any thread. */
 public final class UploadTurns {
-    private static final int DEFAULT_AT_ONCE = 4;
+    private static final int DEFAULT_UPLOADS = 4;
 
-    /** The longest wait before a changed rate takes effect. */
-    private static final long MAX_WAIT_MS = 1_000;
+    /** A sweep holds the keys of a partition in memory, and each new leader wants one. */
+    private static final int SWEEPS = 2;
 
-    private record Request(long bytes, Runnable granted) {}
+    final Turns uploads;
+    final Turns sweeps;
 
-    private final Loop loop;
-    private final Clock clock;
-    private final Supplier<RemoteConfig> config;
-    private final Queue<Request> waiting = new ArrayDeque<>();
-    private int running;
-    private boolean scheduled;
-
-    /** The bytes that were granted beyond what the rate allows up to {@link #paidMs}. */
-    private double debtBytes;
-
-    private long paidMs;
-
+    /** Takes the loop that owns the queues. */
     public UploadTurns(Loop loop, Clock clock, Supplier<RemoteConfig> config) {
-        this.loop = loop;
-        this.clock = clock;
-        this.config = config;
-        this.paidMs = clock.monotonicMs();
-    }
-
-    /** Asks for a turn. {@code granted} runs on the owning loop, and must lead to one call of {@link #end}. */
-    void request(long bytes, Runnable granted) {
-        loop.execute(() -> {
-            waiting.add(new Request(bytes, granted));
-            grant();
-        });
-    }
-
-    /** Ends a turn, and returns the bytes that it has not used. */
-    void end(long unusedBytes) {
-        loop.execute(() -> {
-            running--;
-            debtBytes -= (double) unusedBytes;
-            grant();
-        });
-    }
-
-    private void grant() {
-        Settings settings = config.get().settings();
-        int atOnce = settings.getInt("remote.log.manager.copier.thread.pool.size");
-        double bytesPerMs = (double) settings.getLong("remote.log.manager.copy.max.bytes.per.second") / 1_000;
-        long nowMs = clock.monotonicMs();
-        debtBytes = Math.max(0, debtBytes - (double) (nowMs - paidMs) * bytesPerMs);
-        paidMs = nowMs;
-        while (!waiting.isEmpty() && running < (atOnce > 0 ? atOnce : DEFAULT_AT_ONCE)) {
-            long waitMs = (long) (debtBytes / bytesPerMs);
-            if (waitMs > 0) {
-                grantAfter(Math.min(waitMs, MAX_WAIT_MS));
-                return;
-            }
-            Request next = waiting.remove();
-            running++;
-            debtBytes += (double) next.bytes();
-            next.granted().run();
-        }
-    }
-
-    private void grantAfter(long delayMs) {
-        if (!scheduled) {
-            scheduled = true;
-            loop.schedule(delayMs, () -> {
-                scheduled = false;
-                grant();
-            });
-        }
+        uploads = new Turns(
+                loop,
+                clock,
+                () -> {
+                    int atOnce = config.get().settings().getInt("remote.log.manager.copier.thread.pool.size");
+                    return atOnce > 0 ? atOnce : DEFAULT_UPLOADS;
+                },
+                () -> config.get().settings().getLong("remote.log.manager.copy.max.bytes.per.second"));
+        sweeps = new Turns(loop, clock, () -> SWEEPS, () -> Long.MAX_VALUE);
     }
 }

@@ -3,8 +3,11 @@ package io.moldau.broker.tier.upload;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.moldau.broker.log.LeaderEpochs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.log.LogIntegrity.Sealed;
+import io.moldau.broker.log.Quarantine;
+import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.segment.LogSlice;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.log.segment.SegmentExtent;
@@ -31,18 +34,15 @@ final class Uploads implements Duty {
 
     private static final long MIN_SEGMENT_MS = 1_000;
 
-    private enum Turn {
-        NONE,
-        REQUESTED,
-        GRANTED
-    }
-
     private final TieredReplica replica;
     private final Log log;
-    private final UploadTurns turns;
+    private final Turn turn;
     private final UploadMeter meter;
     private final Wakeup wakeup;
-    private Turn turn = Turn.NONE;
+    private final Orphans orphans;
+
+    /** The end of the last segment whose upload has asked for an audit. */
+    private long suspectedEnd = -1;
 
     /** How long to wait for the followers, the transactions and the flush of a sealed segment. */
     private long waitMs = FIRST_WAIT_MS;
@@ -50,10 +50,11 @@ final class Uploads implements Duty {
     /** The last time at which all records were uploaded or sealed, on the monotonic clock; unknown at first. */
     private OptionalLong cleanMs = OptionalLong.empty();
 
-    Uploads(TieredReplica replica, UploadTurns turns, UploadMeter meter) {
+    Uploads(TieredReplica replica, Turns turns, Orphans orphans, UploadMeter meter) {
         this.replica = replica;
         this.log = replica.log();
-        this.turns = turns;
+        this.turn = new Turn(replica, turns);
+        this.orphans = orphans;
         this.meter = meter;
         this.wakeup = new Wakeup(replica);
         log.tier().onRoll(() -> {
@@ -92,24 +93,23 @@ final class Uploads implements Duty {
             return null;
         }
         long position = bytesBelow(log, local.segment().extent(), from);
-        if (!takeTurn(local.sizeInBytes() - position)) {
-            return null;
-        }
-        meter.copyRequested(log.partition().topic());
-        return completedFuture(manifest)
-                .thenCompose(this::stored)
-                .thenCompose(basis -> upload(basis, local, position, new OffsetRange(from, local.offsets().end())))
-                .whenComplete((uploaded, error) -> {
-                    turns.end(0);
-                    if (error != null) {
-                        meter.copyFailed(log.partition().topic());
-                    }
-                });
+        var offsets = new OffsetRange(from, local.offsets().end());
+        return turn.take(local.sizeInBytes() - position, () -> {
+            meter.copyRequested(log.partition().topic());
+            return stored(manifest)
+                    .thenCompose(basis -> upload(basis, local, position, offsets))
+                    .whenComplete((uploaded, error) -> {
+                        if (error != null) {
+                            meter.copyFailed(log.partition().topic());
+                        }
+                    });
+        });
     }
 
     @Override
     public boolean isWaiting() {
-        return turn != Turn.NONE || (Tiering.isInCharge(replica) && replica.manifests().claimed() == null);
+        return turn.isAwaited()
+                || (Tiering.isInCharge(replica) && replica.manifests().claimed() == null);
     }
 
     private boolean mayUpload() {
@@ -145,12 +145,16 @@ final class Uploads implements Duty {
         } else if (cleanMs.isEmpty()) {
             // An earlier leader has appended the records, at some time after those of its last upload.
             List<RemoteSegment> uploaded = manifest.segments();
-            long sinceMs = uploaded.isEmpty() ? log.lastAppendMs() : uploaded.get(uploaded.size() - 1).lastAppendMs();
+            long sinceMs = uploaded.isEmpty()
+                    ? log.lastAppendMs()
+                    : uploaded.get(uploaded.size() - 1).lastAppendMs();
             cleanMs = OptionalLong.of(clock.monotonicMs() - Math.max(0, clock.wallMs() - sinceMs));
         }
         long ageMs = clock.monotonicMs() - cleanMs.getAsLong();
         // A limit below the time of an upload must not seal a segment for each batch.
-        long dueMs = Math.max(maxAgeMs, Math.min(MIN_SEGMENT_MS, replica.ports().config().get().intervalMs()));
+        long dueMs = Math.max(
+                maxAgeMs,
+                Math.min(MIN_SEGMENT_MS, replica.ports().config().get().intervalMs()));
         if (maxAgeMs >= 0 && ageMs >= dueMs) {
             log.integrity().seal(log.config().segments());
         } else if (maxAgeMs >= 0) {
@@ -158,68 +162,55 @@ final class Uploads implements Duty {
         }
     }
 
-    /** The replica does other work while it waits, and gives a turn back that finds it busy. */
-    private boolean takeTurn(long bytes) {
-        if (turn == Turn.NONE) {
-            turn = Turn.REQUESTED;
-            turns.request(bytes, () -> replica.loop().execute(() -> onTurn(bytes)));
-        } else if (turn == Turn.GRANTED) {
-            turn = Turn.NONE;
-            return true;
-        }
-        return false;
-    }
-
-    private void onTurn(long bytes) {
-        turn = Turn.GRANTED;
-        try {
-            replica.work();
-        } finally {
-            if (turn == Turn.GRANTED) {
-                turn = Turn.NONE;
-                turns.end(bytes);
-            }
-        }
-    }
-
     /** Only a manifest can prove that the objects of a failed upload are orphans, so it comes before the first. */
     private CompletableFuture<Manifest> stored(Manifest manifest) {
-        return manifest.generation() > 0 ? completedFuture(manifest) : replica.manifests().write(manifest);
+        return manifest.generation() > 0
+                ? completedFuture(manifest)
+                : replica.manifests().write(manifest);
     }
 
     private CompletableFuture<Manifest> upload(Manifest basis, Sealed local, long position, OffsetRange offsets) {
         var copy = new SegmentCopy(replica, basis);
-        return copy.upload(local, position, offsets)
+        Quarantine quarantine = log.integrity().quarantine();
+        // An audit that has found the batches healthy leaves the log's list of epochs to blame.
+        boolean audited = suspectedEnd == offsets.end() && !quarantine.isSuspected(offsets);
+        return copy.upload(local, position, offsets, !audited)
                 .thenCompose(segment -> append(basis, segment))
                 .thenCompose(next -> basis.equals(replica.manifests().claimed()) && mayUpload()
                         ? completedFuture(next)
                         : failedFuture(new IOException("the leader or the topic's settings have changed")))
                 .whenComplete((next, error) -> {
+                    if (quarantine.isSuspected(offsets)) {
+                        suspectedEnd = offsets.end();
+                    }
                     if (error != null && !copy.sentKeys().isEmpty()) {
-                        abandon(copy.sentKeys());
+                        // No write of a manifest has named them, and a replica that has ended sweeps no more.
+                        var unused = replica.objects().bucket().call(store -> store.delete(copy.sentKeys()));
                     }
                 })
                 .thenCompose(replica.manifests()::write)
-                .thenApply(written -> {
-                    meter.copied(log.partition().topic(), written.sizeInBytes() - basis.sizeInBytes());
-                    return written;
+                .whenComplete((written, error) -> {
+                    if (error == null) {
+                        meter.copied(log.partition().topic(), written.sizeInBytes() - basis.sizeInBytes());
+                    } else if (!copy.sentKeys().isEmpty()) {
+                        replica.manifests().release();
+                        orphans.requestTwice();
+                    }
                 });
-    }
-
-    /**
-     * Deletes the objects of a segment that no write of a manifest has named: another leader may have looked for orphans
-     * already. What is left goes after the next claim.
-     */
-    private void abandon(List<String> keys) {
-        replica.manifests().release();
-        var unused = replica.objects().bucket().call(store -> store.delete(keys));
     }
 
     private CompletableFuture<Manifest> append(Manifest basis, RemoteSegment segment) {
         if (segment.baseOffset() < basis.endOffset() && basis.segmentCount() > 0) {
-            return failedFuture(new IOException("the bucket ends at offset " + basis.endOffset() + ", inside a batch of the log"));
+            return failedFuture(
+                    new IOException("the bucket ends at offset " + basis.endOffset() + ", inside a batch of the log"));
         }
-        Manifest longer = basis.withOffsets(basis.startOffset(), segment.endOffset(), log.epochs().entries());
+        // The log may have lost its older epochs with their file.
+        List<EpochStart> epochs = new ArrayList<>(basis.epochs());
+        int last = epochs.isEmpty()
+                ? LeaderEpochs.NO_EPOCH
+                : epochs.get(epochs.size() - 1).epoch();
+        log.epochs().entries().stream().filter(each -> each.epoch() > last).forEach(epochs::add);
+        Manifest longer = basis.withOffsets(basis.startOffset(), segment.endOffset(), epochs);
         List<ManifestPage> pages = new ArrayList<>(basis.pages());
         if (basis.segments().size() < PAGE_SEGMENTS) {
             List<RemoteSegment> latest = new ArrayList<>(basis.segments());

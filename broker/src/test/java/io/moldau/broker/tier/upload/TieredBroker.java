@@ -48,14 +48,20 @@ import org.jspecify.annotations.NullUnmarked;
 @NullUnmarked
 final class TieredBroker {
     static final int PASS_MS = 1_000;
+    static final int RECHECK_MS = 10_000;
     static final String DIRECTORY = Bucket.directoryOf(ZERO.topic(), TOPIC_ID) + "0/";
     static final String MANIFEST = DIRECTORY + RemotePartition.MANIFEST;
 
     final PartitionFixture partitions;
     final Map<String, String> brokerKeys = new HashMap<>(Map.of(
-            "remote.log.manager.task.interval.ms", "" + PASS_MS,
-            "remote.log.manager.task.retry.backoff.ms", "100",
-            "remote.log.manager.task.retry.backoff.max.ms", "1000"));
+            "remote.log.manager.task.interval.ms",
+            "" + PASS_MS,
+            "moldau.remote.orphans.recheck.ms",
+            "" + RECHECK_MS,
+            "remote.log.manager.task.retry.backoff.ms",
+            "100",
+            "remote.log.manager.task.retry.backoff.max.ms",
+            "1000"));
     boolean inForce = true;
 
     private final Map<String, String> topicKeys = new HashMap<>();
@@ -100,7 +106,8 @@ final class TieredBroker {
 
     private TieredBroker assign(int leaderEpoch, int leader, List<Integer> isr) {
         epoch = leaderEpoch;
-        assertThat(partitions.follow(ZERO, TOPIC_ID, epoch, leader, isr, List.of(id, 9))).isEqualTo(ErrorCode.NONE);
+        assertThat(partitions.follow(ZERO, TOPIC_ID, epoch, leader, isr, List.of(id, 9)))
+                .isEqualTo(ErrorCode.NONE);
         return this;
     }
 
@@ -192,7 +199,9 @@ final class TieredBroker {
     }
 
     List<String> failures() {
-        return replica().failures().stream().map(each -> each.duty() + ": " + each.reason()).toList();
+        return replica().failures().stream()
+                .map(each -> each.duty() + ": " + each.reason())
+                .toList();
     }
 
     Manifest manifest() {
@@ -200,16 +209,26 @@ final class TieredBroker {
     }
 
     List<RemoteSegment> segmentsOf(ManifestPage page) {
-        return BucketJson.read(page.name(), bucket.bytes(DIRECTORY + page.name()), ManifestPage.Content.class, Manifest.VERSION).segments();
+        return BucketJson.read(
+                        page.name(),
+                        bucket.bytes(DIRECTORY + page.name()),
+                        ManifestPage.Content.class,
+                        Manifest.VERSION)
+                .segments();
     }
 
     List<RemoteSegment> remoteSegments() {
-        return Stream.concat(manifest().pages().stream().flatMap(page -> segmentsOf(page).stream()), manifest().segments().stream()).toList();
+        return Stream.concat(
+                        manifest().pages().stream().flatMap(page -> segmentsOf(page).stream()),
+                        manifest().segments().stream())
+                .toList();
     }
 
     /** The offsets of each remote segment, as "0-3" with an exclusive end. */
     List<String> remoteOffsets() {
-        return remoteSegments().stream().map(each -> each.baseOffset() + "-" + each.endOffset()).toList();
+        return remoteSegments().stream()
+                .map(each -> each.baseOffset() + "-" + each.endOffset())
+                .toList();
     }
 
     byte[] object(RemoteSegment segment, String suffix) {
