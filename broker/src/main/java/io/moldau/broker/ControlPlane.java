@@ -133,7 +133,8 @@ final class ControlPlane implements Part {
                         policy(config.control()),
                         growingTopics(config.topicCreation()),
                         ports.alarms(),
-                        this::kafkaHasNoId),
+                        this::kafkaHasNoId,
+                        ports.bucket() != null),
                 config.topicCreation().deletable(),
                 hangs);
         this.alterPartition = new AlterPartitionHandler(controller);

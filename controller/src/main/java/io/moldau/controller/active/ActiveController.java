@@ -97,7 +97,13 @@ final class ActiveController implements Publisher.Listener {
                 this::onApplied,
                 this::abortEpoch);
         this.deletions = new TopicDeletionManager(
-                reads, context.loop(), context.publisher(), decisions, deletionWaiters, deletesTopics);
+                reads,
+                context.loop(),
+                context.publisher(),
+                decisions,
+                deletionWaiters,
+                deletesTopics,
+                context.hasBucket());
         this.rollCalls = new RollCalls(decisions, context.publisher());
         this.reassignments = new Reassignments(decisions, rollCalls);
         this.zkReassignments = new ZkReassignments(reads, decisions, reassignments);

@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param alarms of this broker
  * @param kafkaHasNoId whether Kafka's brokers are known to keep the topic of this name without an id, as they do with an
  *     inter-broker protocol below 2.8
+ * @param hasBucket whether this broker has tiered storage: any topic may then have a directory in the bucket
  */
 public record ControllerContext(
         MetadataStore store,
@@ -33,7 +34,36 @@ public record ControllerContext(
         LeaderPolicy leaders,
         Map<String, Integer> replicationFactors,
         Alarms alarms,
-        Predicate<String> kafkaHasNoId) {
+        Predicate<String> kafkaHasNoId,
+        boolean hasBucket) {
+
+    /** The context of a controller whose broker has no bucket. */
+    public ControllerContext(
+            MetadataStore store,
+            Loop loop,
+            Clock clock,
+            RandomGenerator random,
+            Publisher publisher,
+            int brokerId,
+            String clusterId,
+            LeaderPolicy leaders,
+            Map<String, Integer> replicationFactors,
+            Alarms alarms,
+            Predicate<String> kafkaHasNoId) {
+        this(
+                store,
+                loop,
+                clock,
+                random,
+                publisher,
+                brokerId,
+                clusterId,
+                leaders,
+                replicationFactors,
+                alarms,
+                kafkaHasNoId,
+                false);
+    }
 
     /** The context of a controller whose cluster has topic ids. */
     public ControllerContext(

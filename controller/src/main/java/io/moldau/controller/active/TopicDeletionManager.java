@@ -2,9 +2,13 @@ package io.moldau.controller.active;
 
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.policy.TopicDeletion;
 import io.moldau.controller.publish.Publisher;
+import io.moldau.controller.store.RemoteDeletionNode;
+import io.moldau.controller.store.RulesNode;
+import io.moldau.controller.store.StoreLayout;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
@@ -36,10 +40,14 @@ final class TopicDeletionManager {
     private final Decisions decisions;
     private final DeletionWaiters waiters;
     private final boolean isEnabled;
+    private final boolean hasBucket;
     private final Map<String, Attempt> attempts = new HashMap<>();
 
     /** The nodes of topics whose replicas are deleted. While there are any, a decision to delete them is under way. */
     private final Map<String, List<String>> withoutReplicas = new HashMap<>();
+
+    /** Those of these topics that need a {@link RemoteDeletionNode}, and have none. */
+    private final Set<String> inBucket = new HashSet<>();
 
     /** Topics whose deletion waits for a broker or log directory, so that each is logged once. */
     private final Set<String> suspended = new HashSet<>();
@@ -51,7 +59,9 @@ final class TopicDeletionManager {
             Publisher publisher,
             Decisions decisions,
             DeletionWaiters waiters,
-            boolean isEnabled) {
+            boolean isEnabled,
+            boolean hasBucket) {
+        this.hasBucket = hasBucket;
         this.reads = reads;
         this.loop = loop;
         this.publisher = publisher;
@@ -193,6 +203,29 @@ final class TopicDeletionManager {
     }
 
     private void deleteNodes(String name, Attempt attempt) {
+        TopicImage topic = decisions.image().topic(name);
+        if (topic == null || !mayBeInBucket(name)) {
+            deleteNodes(name, attempt, false);
+            return;
+        }
+        StoreLayout.create(
+                reads.store(),
+                List.of(RulesNode.PARENT, RemoteDeletionNode.PARENT),
+                reads.then(created ->
+                        // An earlier controller may have stored a part of its decision.
+                        reads.store()
+                                .read(
+                                        RemoteDeletionNode.path(topic.id()),
+                                        reads.then(node -> deleteNodes(name, attempt, node.isEmpty())))));
+    }
+
+    /** A topic that is no longer tiered may have left objects, and this broker alone may lack the bucket. */
+    private boolean mayBeInBucket(String name) {
+        String tiered = decisions.image().config(ConfigEntity.topic(name)).getOrDefault("remote.storage.enable", "");
+        return hasBucket || Boolean.parseBoolean(tiered.strip());
+    }
+
+    private void deleteNodes(String name, Attempt attempt, boolean needsProof) {
         TopicTree.list(reads.store(), name, reads.lifetime().bind(nodes -> {
             if (attempts.get(name) != attempt) {
                 return;
@@ -202,6 +235,9 @@ final class TopicDeletionManager {
             }
             boolean submitted = !withoutReplicas.isEmpty();
             withoutReplicas.put(name, nodes.value());
+            if (needsProof) {
+                inBucket.add(name);
+            }
             if (!submitted) {
                 submitNodes();
             }
@@ -215,12 +251,13 @@ final class TopicDeletionManager {
         decisions.submit(
                 ControllerEvent.TOPIC_DELETION,
                 "delete the nodes of topics",
-                image -> TopicDeletion.complete(image, withoutReplicas),
+                image -> TopicDeletion.complete(image, withoutReplicas, inBucket),
                 answer -> answer.ifPresent(this::onNodesDeleted));
     }
 
     private void onNodesDeleted(Map<String, Boolean> deleted) {
         withoutReplicas.keySet().removeAll(deleted.keySet());
+        inBucket.removeAll(deleted.keySet());
         deleted.forEach((name, isDeleted) -> {
             if (!isDeleted) {
                 retry(name);

@@ -6,6 +6,7 @@ import io.moldau.controller.cluster.ClusterImage;
 import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.store.ConfigChangeNode;
+import io.moldau.controller.store.RemoteDeletionNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.ErrorCode;
@@ -103,6 +104,16 @@ public final class TopicDeletion {
      * @param nodes every node of each topic, by the topic's name, children before their parents
      */
     public static Decision<Map<String, Boolean>> complete(ClusterImage image, Map<String, List<String>> nodes) {
+        return complete(image, nodes, Set.of());
+    }
+
+    /**
+     * The same, and stores the proof by which the bucket's objects are deleted.
+     *
+     * @param inBucket the topics that get a {@link RemoteDeletionNode}; its parent exists
+     */
+    public static Decision<Map<String, Boolean>> complete(
+            ClusterImage image, Map<String, List<String>> nodes, Set<String> inBucket) {
         Decision.Builder builder = new Decision.Builder();
         Map<String, Boolean> deleted = new TreeMap<>();
         nodes.forEach((name, paths) -> {
@@ -110,6 +121,10 @@ public final class TopicDeletion {
             boolean possible = topic != null && image.deleting().contains(name) && isPossible(image, topic);
             deleted.put(name, possible);
             if (possible) {
+                if (topic != null && inBucket.contains(name)) {
+                    // First: a topic with many partitions takes several transactions.
+                    builder.write(StoreOp.create(RemoteDeletionNode.path(topic.id()), RemoteDeletionNode.encode(name)));
+                }
                 deleteNodes(builder, name, paths);
                 builder.change(new TopicDeleted(name));
             }

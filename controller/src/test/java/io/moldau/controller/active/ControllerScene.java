@@ -38,6 +38,7 @@ abstract class ControllerScene {
     final SimZooKeeper zooKeeper = new SimZooKeeper(scheduler);
     final MemoryTree tree = zooKeeper.tree();
     boolean kafkaHasNoIds;
+    boolean hasBucket;
 
     /** One broker with its controller and its registration. */
     final class Node {
@@ -68,7 +69,8 @@ abstract class ControllerScene {
                     LeaderPolicy.NO_AUTO_REBALANCE,
                     Map.of("grown", 3),
                     alarms,
-                    topic -> kafkaHasNoIds));
+                    topic -> kafkaHasNoIds,
+                    hasBucket));
             this.configs = new ConfigFeed(store, controller::onConfig);
             BrokerNode node = new BrokerNode(
                     List.of(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "host" + id, 9092)),

@@ -9,6 +9,7 @@ import io.moldau.controller.policy.NewPartitions;
 import io.moldau.controller.policy.NewTopic;
 import io.moldau.controller.policy.Result;
 import io.moldau.controller.policy.TopicReference;
+import io.moldau.controller.store.RemoteDeletionNode;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.controller.store.TopicNode;
@@ -260,6 +261,35 @@ class ControllerTopicsTest extends ControllerScene {
         scheduler.advance(2_000);
         assertThat(tree.text("/controller_epoch")).isEqualTo("2");
         assertThat(gone).containsExactly("t");
+    }
+
+    @Test
+    void aTopicThatMayBeInABucketLeavesTheProofOfItsDeletion() {
+        Node one = new Node(1).start();
+        TopicImage tiered = one.create(new NewTopic("t", 1, 1, Map.of(), Map.of("remote.storage.enable", "true")))
+                .orElseThrow()
+                .get(0)
+                .value();
+        one.delete("t");
+        assertThat(tree.text("/moldau/remote_deletions/" + tiered.id())).isEqualTo("{\"version\":1,\"topic\":\"t\"}");
+    }
+
+    @Test
+    void theNextControllerKeepsTheProofThatAnEarlierOneHasStored() {
+        hasBucket = true;
+        Node one = new Node(1).start();
+        Uuid first = one.create(topic("t", 1, 1)).orElseThrow().get(0).value().id();
+        one.delete("t");
+        Uuid second = one.create(topic("t", 1, 1)).orElseThrow().get(0).value().id();
+        one.brokers.silence(1);
+        one.delete("t");
+        assertThat(tree.paths()).doesNotContain(RemoteDeletionNode.path(second));
+        one.write(StoreOp.create(RemoteDeletionNode.path(second), RemoteDeletionNode.encode("t")));
+        one.store.suspend();
+        new Node(1).start();
+        assertThat(tree.paths())
+                .doesNotContain("/brokers/topics/t")
+                .contains(RemoteDeletionNode.path(first), RemoteDeletionNode.path(second));
     }
 
     @Test

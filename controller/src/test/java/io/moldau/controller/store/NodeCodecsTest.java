@@ -227,6 +227,13 @@ class NodeCodecsTest {
         assertThat(DeletedTopicsNode.decode(bytes(deleted))).isEqualTo(times);
         assertThat(text(DeletedTopicsNode.encode(times))).isEqualTo(deleted);
 
+        String remote = """
+                {"version":1,"topic":"orders"}""";
+        assertThat(RemoteDeletionNode.decode(bytes(remote))).isEqualTo("orders");
+        assertThat(text(RemoteDeletionNode.encode("orders"))).isEqualTo(remote);
+        assertThatThrownBy(() -> RemoteDeletionNode.decode(bytes(remote.replace('1', '2'))))
+                .hasMessageContaining("has version 2");
+
         assertThat(List.of(StorePaths.MIGRATION, RulesNode.PATH, DeletedTopicsNode.PATH))
                 .containsExactly("/moldau_migration", "/moldau/rules", "/moldau/deleted_topics");
     }
