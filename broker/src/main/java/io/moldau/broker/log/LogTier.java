@@ -161,6 +161,38 @@ public final class LogTier {
         return change(marked ? new TierFile(state.start(), state.localStart()) : null);
     }
 
+    /**
+     * Makes the segments' names and the log's checkpoints durable, and then lowers or removes the file. Only while
+     * {@link #isSettled()}.
+     *
+     * @return whether that is durable, on the loop
+     */
+    public CompletableFuture<Boolean> settle() {
+        context.requireWritable();
+        // A start may have come from the file alone.
+        context.dir().logStartOffsets().set(context.partition(), state.start());
+        CompletableFuture<Boolean> synced = new CompletableFuture<>();
+        lastChange = synced;
+        context.inBackground(
+                "making durable the segments of",
+                () -> {
+                    context.disk().syncDirectory(context.directory());
+                    context.dir().writeAll();
+                    return true;
+                },
+                done -> synced.complete(done != null));
+        return withdraw();
+    }
+
+    /** Whether no change of the file is under way. */
+    public boolean isSettled() {
+        return lastChange == null || lastChange.isDone();
+    }
+
+    LogState state() {
+        return state;
+    }
+
     /** Called after a truncation: the log may get other records than the bucket has. */
     void truncated() {
         uploadedEnd = UNKNOWN;

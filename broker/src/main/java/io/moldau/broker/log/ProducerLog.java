@@ -204,6 +204,11 @@ final class ProducerLog {
         snapshot(endOffset);
     }
 
+    /** Called after a segment has come back from the bucket with the snapshot at its base offset. */
+    void adopt(long baseOffset) {
+        snapshots.adopt(baseOffset);
+    }
+
     /** Called after the cleaner merges the segments between two offsets: snapshots exist only at segment boundaries. */
     void mergedBetween(long startOffset, long endOffset) throws IOException {
         snapshots.deleteBetween(startOffset, endOffset);

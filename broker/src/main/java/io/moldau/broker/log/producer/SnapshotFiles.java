@@ -93,6 +93,11 @@ public final class SnapshotFiles {
         return file;
     }
 
+    /** Counts a snapshot whose file somebody else has put into the directory. */
+    public void adopt(long offset) {
+        offsets.add(offset);
+    }
+
     public boolean has(long offset) {
         return offsets.contains(offset);
     }

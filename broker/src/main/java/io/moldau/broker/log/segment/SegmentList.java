@@ -45,6 +45,11 @@ public final class SegmentList {
         segments.add(segment);
     }
 
+    /** Adds a sealed segment that ends where the first one begins. */
+    public void addFirst(Segment segment) {
+        segments.add(0, segment);
+    }
+
     /** Notes bytes that the active segment is about to get. */
     public void appending(int bytes, long nowMs) {
         if (recent == null) {

@@ -4,6 +4,7 @@ import io.moldau.broker.log.disk.Disk;
 import io.moldau.broker.log.disk.Disk.Access;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,19 @@ public final class TransactionIndex {
             index.complete = size % ENTRY_BYTES == 0;
         }
         return index;
+    }
+
+    /** The entries of a whole file, or null if it is damaged. */
+    public static @Nullable List<AbortedTransaction> parse(ByteBuffer file) {
+        var all = new ArrayList<AbortedTransaction>();
+        for (int at = 0; at < file.limit(); at += ENTRY_BYTES) {
+            AbortedTransaction entry = entryAt(file, at);
+            if (entry == null) {
+                return null;
+            }
+            all.add(entry);
+        }
+        return all;
     }
 
     public int entries() {
@@ -219,7 +233,10 @@ public final class TransactionIndex {
         if (index < windowStart || (index - windowStart + 1) * ENTRY_BYTES > window.limit()) {
             fill(index);
         }
-        int at = (index - windowStart) * ENTRY_BYTES;
+        return entryAt(window, (index - windowStart) * ENTRY_BYTES);
+    }
+
+    private static @Nullable AbortedTransaction entryAt(ByteBuffer window, int at) {
         if (at + ENTRY_BYTES > window.limit() || window.getShort(at) != VERSION) {
             return null;
         }
