@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.audit.CheckRecallHandler;
 import io.moldau.broker.api.audit.DescribeAuditHandler;
 import io.moldau.broker.api.audit.ReadReplicaHandler;
 import io.moldau.broker.api.audit.StartAuditHandler;
@@ -35,6 +36,7 @@ record AuditGraph(BrokerContext broker, Partitions partitions, Auditor auditor) 
         return List.of(
                 new StartAuditHandler(auditor),
                 new DescribeAuditHandler(auditor),
+                new CheckRecallHandler(partitions),
                 new ReadReplicaHandler(partitions, broker.ports().jobThreads()));
     }
 

@@ -6,11 +6,17 @@ import io.moldau.broker.tier.TierPorts;
 import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.deletion.RemoteDeletions;
+import io.moldau.broker.tier.read.ReadMeter;
+import io.moldau.broker.tier.read.RemoteReaders;
+import io.moldau.broker.tier.recall.Leftovers;
+import io.moldau.broker.tier.recall.Recall;
+import io.moldau.broker.tier.recall.RecallChecks;
+import io.moldau.broker.tier.recall.RecallTurns;
+import io.moldau.broker.tier.recall.Release;
 import io.moldau.broker.tier.upload.UploadDuties;
 import io.moldau.broker.tier.upload.UploadMeter;
 import io.moldau.broker.tier.upload.UploadTurns;
-import io.moldau.broker.tier.read.ReadMeter;
-import io.moldau.broker.tier.read.RemoteReaders;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
 import java.util.ArrayList;
@@ -22,6 +28,8 @@ final class TierGraph implements Part {
     private final TierPorts ports;
     private final UploadDuties uploads;
     private final RemoteReaders readers;
+    private final RecallTurns recallTurns;
+    private final RecallChecks recallChecks;
     private final List<TierShard> shards = new ArrayList<>();
 
     TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
@@ -38,7 +46,8 @@ final class TierGraph implements Part {
                 broker.ports().random(),
                 broker.jobs(),
                 broker.ports().alarms());
-        this.uploads = new UploadDuties(new UploadTurns(broker.loop(), ports.clock(), ports.config()), UploadMeter.NONE);
+        this.uploads =
+                new UploadDuties(new UploadTurns(broker.loop(), ports.clock(), ports.config()), UploadMeter.NONE);
         this.readers = new RemoteReaders(
                 ports,
                 broker.ports().readThreads(),
@@ -53,11 +62,17 @@ final class TierGraph implements Part {
             shards.add(shard);
             return shard;
         });
+        this.recallTurns = new RecallTurns(broker.loop());
+        this.recallChecks = new RecallChecks(broker.dialer(), broker::address, ports.random());
+        replication.partitions().shards().forEach(shard -> new Leftovers(shard, ports).start());
+        broker.metadata().listen(new RemoteDeletions(broker.ports().store(), broker.loop(), ports)::onImage);
     }
 
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
         duties.addAll(uploads.of(replica));
+        duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));
+        duties.add(new Release(replica, recallChecks));
         return duties;
     }
 }

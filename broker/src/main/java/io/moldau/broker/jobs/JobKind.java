@@ -9,7 +9,8 @@ public enum JobKind {
     COMPACTION,
     AUDIT,
     SCAN,
-    MOVE;
+    MOVE,
+    RECALL;
 
     /** The word that operators see. */
     public String label() {

@@ -284,6 +284,10 @@ public final class FollowerLog {
                 });
     }
 
+    void setAside(String reason) {
+        onDiverged.accept(reason);
+    }
+
     private void truncate(@Nullable String objection, Runnable truncation) {
         if (objection != null) {
             onDiverged.accept(objection);

@@ -213,6 +213,15 @@ public final class Partition {
         });
     }
 
+    /**
+     * Makes a follower set its log aside, and copy the leader's. Does nothing in another role.
+     *
+     * @param reason a phrase for the operator
+     */
+    public void copyAgain(String reason) {
+        followerLog.setAside(reason);
+    }
+
     /** Stops being a replica. Waiting requests fail, and their clients look for another broker. */
     void becomeUnassigned() {
         leaveRole();

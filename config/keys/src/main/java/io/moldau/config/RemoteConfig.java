@@ -44,6 +44,11 @@ public record RemoteConfig(Settings settings) {
         return settings.getLong("remote.log.manager.task.interval.ms");
     }
 
+    /** How long after a sweep another one looks for the writes that have landed late, in milliseconds. */
+    public long recheckMs() {
+        return settings.getLong("moldau.remote.orphans.recheck.ms");
+    }
+
     /** The wait after a first failure, in milliseconds. */
     public long retryMs() {
         return settings.getLong("remote.log.manager.task.retry.backoff.ms");

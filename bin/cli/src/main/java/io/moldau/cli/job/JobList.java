@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /** {@code moldau job list}. */
 @Command(
         description =
-                "Lists the background work of all brokers: reassignment, recovery, compaction, audit, scan and move.")
+                "Lists the background work of all brokers: reassignment, recovery, compaction, audit, scan, move and recall.")
 public final class JobList extends AdminCommand {
     @Option(
             names = {"-a", "--all"},

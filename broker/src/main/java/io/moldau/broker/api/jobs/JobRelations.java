@@ -31,7 +31,7 @@ public final class JobRelations {
                             .integer("broker", "the broker that runs the job", JobStatus::brokerId)
                             .text(
                                     "kind",
-                                    "reassignment, recovery, compaction, audit, scan or move",
+                                    "reassignment, recovery, compaction, audit, scan, move or recall",
                                     job -> job.kind().label())
                             .text("description", "what the job works on", JobStatus::description)
                             .timestamp("started_at", "when it began", JobStatus::startMs)

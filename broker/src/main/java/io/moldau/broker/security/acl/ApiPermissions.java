@@ -84,7 +84,7 @@ public final class ApiPermissions {
             case DELETE_RECORDS -> inHandler(DELETE_TOPIC);
             case START_AUDIT -> requires(ALTER_CLUSTER);
             case DESCRIBE_AUDIT -> requires(DESCRIBE_CLUSTER);
-            case READ_REPLICA -> requires(CLUSTER_ACTION);
+            case READ_REPLICA, CHECK_RECALL -> requires(CLUSTER_ACTION);
             case DESCRIBE_PRODUCERS -> inHandler(READ_TOPIC);
 
             // Strays: their names show topics, past the ACLs of topics.

@@ -12,6 +12,9 @@ public record Bucket(ObjectStore store, Loop loop) {
     /** Below it each topic has a directory. */
     public static final String TOPICS = "topics/";
 
+    /** In a topic's directory: the topic was deleted, and what is left of it must not be restored. */
+    public static final String DELETED = "deleted.json";
+
     /** The directory of a topic, with a final slash. Its id tells it from earlier topics of that name. */
     public static String directoryOf(String topic, Uuid topicId) {
         return TOPICS + topic + "-" + topicId + "/";

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Compares a log with a bucket's records. Logs with the same leader epoch at an offset are the same up to there. */
-final class Lineage {
+public final class Lineage {
     private Lineage() {}
 
     /**
      * The offset up to which the log has the records that the manifest has or had: at most the end of either. An offset
      * whose epoch one of them does not know counts as equal.
      */
-    static long commonEnd(Log log, Manifest manifest) {
+    public static long commonEnd(Log log, Manifest manifest) {
         List<EpochStart> local = log.epochs().entries();
         long end = Math.min(log.endOffset(), manifest.endOffset());
         int latest = Math.max(manifest.leaderEpoch(), epochAt(manifest.epochs(), Long.MAX_VALUE));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link ObjectNames}), and nothing else. The proof holds for any reader, so a former leader sweeps after its own failed
  * upload, which its successor may have missed.
  */
-final class Orphans implements Duty {
+public final class Orphans implements Duty {
     /** The pauses of a repetition between two sweeps without a cause: a day by default. */
     static final int RARE_PAUSES = 144;
 
@@ -65,15 +65,14 @@ final class Orphans implements Duty {
             return null;
         }
         long nowMs = replica.ports().clock().monotonicMs();
-        long pauses = (nowMs - sweptMs)
-                / replica.ports().config().get().settings().getLong("moldau.remote.orphans.recheck.ms");
+        long pauses = (nowMs - sweptMs) / replica.ports().config().get().recheckMs();
         boolean hasCause = requested || (repeats && pauses > 0);
         if (!hasCause && (claimed == null || claimed.generation() == rareGeneration || pauses < RARE_PAUSES)) {
             return null;
         }
         return turn.take(
                 0,
-                () -> sweep().thenRun(() -> {
+                () -> sweep(replica).thenRun(() -> {
                     repeats &= requested;
                     requested = false;
                     sweptMs = nowMs;
@@ -88,8 +87,11 @@ final class Orphans implements Duty {
         return turn.isAwaited();
     }
 
-    /** The manifest is read last: an earlier one may since have been deleted, and its generations begun anew. */
-    private CompletableFuture<Void> sweep() {
+    /**
+     * Sweeps once, within a step of any duty. The manifest is read last: an earlier one may since have been deleted, and
+     * its generations begun anew.
+     */
+    public static CompletableFuture<Void> sweep(TieredReplica replica) {
         RemotePartition objects = replica.objects();
         return objects.listAll()
                 .thenCompose(keys -> objects.bucket()
@@ -99,13 +101,12 @@ final class Orphans implements Duty {
                                 .thenCompose(manifest -> manifest != null
                                                 && manifest.clusterId()
                                                         .equals(replica.ports().clusterId())
-                                        ? sweep(manifest, keys, unfinished)
+                                        ? sweep(replica.objects(), manifest, keys, unfinished)
                                         : completedFuture(null))));
     }
 
-    private CompletableFuture<Void> sweep(
-            Manifest manifest, List<String> keys, List<ObjectStore.Unfinished> unfinished) {
-        RemotePartition objects = replica.objects();
+    private static CompletableFuture<Void> sweep(
+            RemotePartition objects, Manifest manifest, List<String> keys, List<ObjectStore.Unfinished> unfinished) {
         List<ManifestPage> pages = Stream.concat(
                         manifest.pages().stream(), manifest.setAside().stream().map(Manifest.SetAside::page))
                 .toList();
@@ -115,20 +116,20 @@ final class Orphans implements Duty {
             Stream.concat(older.stream(), manifest.segments().stream())
                     .forEach(each -> listed.addAll(objects.keysOf(each)));
             List<String> orphans = keys.stream()
-                    .filter(key -> !listed.contains(key) && isDecided(manifest, key))
+                    .filter(key -> !listed.contains(key) && isDecided(objects, manifest, key))
                     .toList();
             return orphans.isEmpty() ? completedFuture(null) : objects.bucket().call(store -> store.delete(orphans));
         });
         for (ObjectStore.Unfinished upload : unfinished) {
-            if (isDecided(manifest, upload.key())) {
+            if (isDecided(objects, manifest, upload.key())) {
                 swept = swept.thenCompose(before -> objects.bucket().call(store -> store.abort(upload)));
             }
         }
         return swept;
     }
 
-    private boolean isDecided(Manifest manifest, String key) {
+    private static boolean isDecided(RemotePartition objects, Manifest manifest, String key) {
         return ObjectNames.isDecidedBy(
-                manifest, key.substring(replica.objects().directory().length()));
+                manifest, key.substring(objects.directory().length()));
     }
 }

@@ -1,0 +1,132 @@
+package io.moldau.broker.tier.recall;
+
+import io.moldau.broker.log.Log;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.Role;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.config.HostPort;
+import io.moldau.config.TopicTiering;
+import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.message.CheckRecallRequest;
+import io.moldau.protocol.message.CheckRecallResponse;
+import io.moldau.protocol.runtime.Loop;
+import io.moldau.protocol.transport.client.BrokerClients;
+import io.moldau.protocol.transport.client.Call;
+import io.moldau.protocol.transport.client.Dialer;
+import io.moldau.protocol.transport.client.RpcCallback;
+import io.moldau.protocol.transport.client.RpcFailure;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Asks a replica whether it can do without the bucket, and gives that answer. Any thread may ask. */
+public final class RecallChecks {
+
+    private static final int TIMEOUT_MS = 10_000;
+    private static final int MAX_BACKOFF_MS = 1_000;
+
+    private final Loop loop;
+    private final BrokerClients clients;
+    private final IntFunction<@Nullable HostPort> addresses;
+
+    /** Takes the inter-broker address of each live broker; the dialer's loop owns the connections. */
+    public RecallChecks(Dialer dialer, IntFunction<@Nullable HostPort> addresses, RandomGenerator random) {
+        this.loop = dialer.loop();
+        this.clients = new BrokerClients(dialer, MAX_BACKOFF_MS, random);
+        this.addresses = addresses;
+    }
+
+    /**
+     * Asks one replica of a partition, which may be the given one.
+     *
+     * @param endOffset the replica must have the given one's records up to here
+     * @return on the replica's loop; never fails
+     */
+    CompletableFuture<CheckRecallResponse> ask(int broker, TieredReplica replica, long endOffset) {
+        Log log = replica.log();
+        CheckRecallRequest request = CheckRecallRequest.builder()
+                .topic(log.partition().topic())
+                .topicId(Objects.requireNonNull(log.topicId()))
+                .partition(log.partition().partition())
+                .leaderEpoch(replica.partition().role().leaderEpoch())
+                .endOffset(endOffset)
+                .lastEpoch(log.epochs().epochFor(endOffset - 1))
+                .build();
+        if (broker == replica.ports().brokerId()) {
+            return CompletableFuture.completedFuture(answer(replica.partition(), request));
+        }
+        var answered = new CompletableFuture<CheckRecallResponse>();
+        loop.execute(() ->
+                send(broker, request, response -> replica.loop().execute(() -> answered.complete(response))));
+        return answered;
+    }
+
+    private void send(int broker, CheckRecallRequest request, Consumer<CheckRecallResponse> done) {
+        HostPort address = addresses.apply(broker);
+        if (address == null) {
+            done.accept(refusal(ErrorCode.BROKER_NOT_AVAILABLE, "it is not live"));
+            return;
+        }
+        clients.of(broker, address).send(Call.of(request, CheckRecallResponse.class, TIMEOUT_MS, new RpcCallback<>() {
+            @Override
+            public void onResponse(CheckRecallResponse response, int version) {
+                done.accept(response);
+            }
+
+            @Override
+            public void onFailure(RpcFailure failure) {
+                done.accept(refusal(ErrorCode.NETWORK_EXCEPTION, "it does not answer: " + failure.kind()));
+            }
+        }));
+    }
+
+    /**
+     * Confirms that a replica has its records durably, and will not leave any to the bucket again: it has to know that
+     * tiering is off. On the partition's loop.
+     */
+    public static CheckRecallResponse answer(Partition partition, CheckRecallRequest request) {
+        String objection = objection(partition, request);
+        return objection != null
+                ? refusal(ErrorCode.REPLICA_NOT_AVAILABLE, objection)
+                : CheckRecallResponse.builder()
+                        .logStartOffset(partition.log().logStartOffset())
+                        .build();
+    }
+
+    private static @Nullable String objection(Partition partition, CheckRecallRequest request) {
+        Log log = partition.log();
+        long end = request.endOffset();
+        if (!request.topicId().equals(log.topicId())) {
+            return "its log belongs to another topic of that name";
+        } else if (partition.role() instanceof Role.Unassigned
+                || partition.role().leaderEpoch() != request.leaderEpoch()) {
+            return "it is in another leader epoch";
+        } else if (!log.dir().isOnline()) {
+            return "its log directory is offline";
+        } else if (TopicTiering.of(log.config()).enabled() || !log.mayRemoveRecords()) {
+            return "it has no confirmed settings that end the tiering";
+        } else if (log.tier().isMarked() || !log.tier().isSettled()) {
+            return "its records have not returned yet";
+        } else if (log.highWatermark() < end
+                || (end > log.logStartOffset() && log.epochs().epochFor(end - 1) != request.lastEpoch())) {
+            return "it has not replicated the records up to offset " + end;
+        } else if (log.integrity().quarantine().toAudit() != null) {
+            return "its log waits for a repair";
+        } else if (end > log.logStartOffset() && log.recoveryPoint() < end) {
+            log.flush();
+            return "its records are not flushed yet";
+        }
+        return null;
+    }
+
+    /** The answer of a replica that needs the bucket, or cannot tell. */
+    public static CheckRecallResponse refusal(ErrorCode error, @Nullable String reason) {
+        return CheckRecallResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(reason == null ? error.name() : reason)
+                .build();
+    }
+}
