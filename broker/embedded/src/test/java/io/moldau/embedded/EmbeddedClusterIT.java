@@ -15,12 +15,17 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class EmbeddedClusterIT {
@@ -90,6 +95,32 @@ class EmbeddedClusterIT {
             cluster.restart(0);
 
             assertThat(Clients.read(properties, "state")).containsExactly("gzip", "snappy", "lz4", "zstd");
+        }
+    }
+
+    @Test
+    void aDirectoryIsTheBucket(@TempDir Path bucket) throws Exception {
+        TopicPartition old = new TopicPartition("old", 0);
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+                        .setting("remote.log.storage.system.enable", "true")
+                        .setting("moldau.remote.url", bucket.toUri().toString())
+                        .setting("remote.log.manager.task.interval.ms", "20")
+                        .topic("old", 1, Map.of("remote.storage.enable", "true", "local.retention.ms", "1"))
+                        .start();
+                Admin admin = Admin.create(cluster.clientProperties())) {
+            Clients.write(cluster.clientProperties(), "old", "a");
+            long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            while (admin.listOffsets(Map.of(old, OffsetSpec.earliestLocal()))
+                            .partitionResult(old)
+                            .get()
+                            .offset()
+                    == 0) {
+                assertThat(endNs - System.nanoTime())
+                        .as("time left for the upload")
+                        .isPositive();
+            }
+
+            assertThat(Clients.read(cluster.clientProperties(), "old")).containsExactly("a");
         }
     }
 

@@ -9,12 +9,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells a new bucket from the empty directory that a volume leaves behind when it is not mounted. The first write marks
  * the bucket, and whoever has seen the mark insists on it. Safe from any thread.
  */
 final class BucketRoot {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketRoot.class);
+
     private final Path root;
     private final Path marker;
     private final @Nullable Path note;
@@ -76,15 +80,24 @@ final class BucketRoot {
         }
     }
 
-    private boolean isNoted() throws IOException {
-        return note != null && Files.exists(note) && Arrays.equals(Files.readAllBytes(note), noteText());
+    /** A log directory that has failed must not take the bucket from the others. */
+    private boolean isNoted() {
+        try {
+            return note != null && Arrays.equals(Files.readAllBytes(note), noteText());
+        } catch (IOException e) {
+            return false;
+        }
     }
 
-    private synchronized void remember() throws IOException {
-        if (note != null && !isNoted()) {
-            Files.write(note, noteText());
-            sync(note);
-            sync(note.resolveSibling("."));
+    private synchronized void remember() {
+        if (!seen && note != null && !isNoted()) {
+            try {
+                Files.write(note, noteText());
+                sync(note);
+                sync(note.resolveSibling("."));
+            } catch (IOException e) {
+                LOG.warn("cannot note in {} that the bucket is in use: {}", note, e.toString());
+            }
         }
         seen = true;
     }

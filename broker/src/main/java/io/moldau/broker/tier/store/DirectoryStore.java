@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectoryStore implements ObjectStore {
     /** The file in a log directory by which a broker remembers that its bucket has been in use. */
-    public static final String NOTE = "moldau-bucket";
+    public static final String NOTE = ".moldau_bucket";
 
     private static final int PAGE_KEYS = 1000;
     private static final int BUFFER_BYTES = 128 << 10;

@@ -77,6 +77,14 @@ class DirectoryStoreTest extends ObjectStoreContract {
         assertThat(files.resolve(DirectoryStore.NOTE)).hasContent("0\n" + root);
     }
 
+    @Test
+    void worksWithoutItsLogDirectory() throws Exception {
+        store.close();
+        store = at(root, files.resolve("failed"));
+
+        readsWhatWasWrittenLast();
+    }
+
     private void assertEveryRequestFails(String reason) throws IOException {
         try (DiskFile file = file("f", bytes("x"))) {
             for (CompletableFuture<?> request : List.of(
