@@ -360,6 +360,18 @@
                 </configuration>
               </execution>
               <execution>
+                <!-- LocalTieredStorage, for bench/tier-cost.sh. -->
+                <id>plugin-tiered</id>
+                <phase>generate-sources</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/plugin-tiered</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>3.9.2</version><classifier>test</classifier></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+              <execution>
                 <id>plugin-quotas</id>
                 <phase>generate-sources</phase>
                 <goals><goal>copy</goal></goals>
