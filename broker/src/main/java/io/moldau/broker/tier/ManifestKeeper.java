@@ -27,6 +27,9 @@ public final class ManifestKeeper {
     /** The leader epoch in which {@link #stored} was found to agree with the log. */
     private int claimEpoch = NO_CLAIM;
 
+    /** To a conditional write; it has neither part if the store has refused. */
+    private record Answer(@Nullable String version, @Nullable Throwable error) {}
+
     ManifestKeeper(TieredReplica replica) {
         this.replica = replica;
     }
@@ -115,8 +118,9 @@ public final class ManifestKeeper {
         return replica.objects()
                 .bucket()
                 .call(store -> store.putIf(key(), BucketJson.write(next), version))
-                .handle((written, error) -> written == null ? settle(next, error) : remember(next, written))
-                .thenCompose(settled -> settled)
+                .handle(Answer::new)
+                .thenCompose(answer ->
+                        answer.version() == null ? settle(next, answer.error()) : remember(next, answer.version()))
                 .thenApply(written -> {
                     claimEpoch = claim;
                     if (claimed() != null) {
