@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** {@code moldau topic count}. */
 @Command(
         description = {
-            "Counts the committed records of a topic on the brokers' disks.",
+            "Counts the committed records of a topic, on the brokers.",
             "Unlike a difference of offsets, this is exact with compaction and transactions."
         })
 public final class TopicCount extends ScanCommand {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         exitCodeOnExecutionException = 2,
         description = {
-            "Searches the committed records of a topic on the brokers' disks, and prints those that match,",
+            "Searches the committed records of a topic on the brokers, and prints those that match,",
             "each partition in the order of its offsets.",
             "Exits like grep: with 0 after a match, with 1 without any, and with 2 after an error."
         })

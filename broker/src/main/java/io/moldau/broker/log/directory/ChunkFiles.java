@@ -10,7 +10,9 @@ public final class ChunkFiles {
     /** The one name beside those of partitions that Kafka tolerates in a log directory. */
     public static final String DIRECTORY = "remote-log-index-cache";
 
-    private static final String SUFFIX = ".chunk";
+    /** Kafka with tiered storage deletes files with this ending, and would fail at other names than its own. */
+    private static final String SUFFIX = ".chunk.tmp";
+
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFiles.class);
 
     private ChunkFiles() {}

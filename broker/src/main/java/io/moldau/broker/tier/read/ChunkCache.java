@@ -20,13 +20,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The chunks of one loop's partitions, within the loop's share of the cache. On that loop.
  *
  * <p>A chunk is held for its reader from its download until it is read to its end, or no longer read. Only the others
- * are evicted, the least recently used first. So with more readers than chunks the readers take turns, and none loses
+ * are evicted, the least recently used first, and last those that a slow reader may still want. So with more readers than chunks the readers take turns, and none loses
  * its chunk before it has used it. A chunk that is larger than the share is let in once no other is held.
  */
 final class ChunkCache {
@@ -54,6 +55,12 @@ final class ChunkCache {
     /** The same after a read of its end: a fetch may read a partition twice before it answers. */
     private static final long FINISHED_MS = 25;
 
+    /** How long a reader may return to a chunk that it has not finished. No prefetch evicts it meanwhile. */
+    private static final long WANTED_MS = 60_000;
+
+    /** An unused chunk goes after one to two such periods, so that deleted records do not stay on the disk. */
+    private static final long KEPT_MS = 300_000;
+
     /** The kernel presumably keeps pages for this long after their last use. */
     private static final long WARM_MS = 5_000;
 
@@ -73,8 +80,9 @@ final class ChunkCache {
         private long heldUntilMs = Long.MAX_VALUE;
         private long loadedMs;
         private long usedMs;
+        private boolean finished;
 
-        /** How far its readers get chunks ahead. */
+        /** How far its reader gets chunks ahead; until its first read, how far the reader of an earlier chunk did. */
         long aheadBytes;
 
         /** Whether those were requested. */
@@ -111,6 +119,7 @@ final class ChunkCache {
     private long bytes;
     private int downloads;
     private boolean scheduled;
+    private boolean expiring;
 
     ChunkCache(ReadPorts ports, Loop loop) {
         this.ports = ports;
@@ -172,11 +181,27 @@ final class ChunkCache {
         if (entry == null
                 && waiting.isEmpty()
                 && downloads < maxDownloads - maxDownloads / 4
-                && heldBytes() + costOf(map, index) <= maxBytes - maxBytes / 4) {
+                && hasRoomAhead(costOf(map, index))) {
             entry = add(bucket, disk, map, index);
             start(entry, map, index);
         }
         return entry;
+    }
+
+    private boolean hasRoomAhead(long cost) {
+        long limit = maxBytes - maxBytes / 4 - cost;
+        long nowMs = ports.clock().monotonicMs();
+        return heldBytes() <= limit
+                && (bytes <= limit
+                        || entries.values().stream()
+                                        .filter(entry -> held.contains(entry) || isWanted(entry, nowMs))
+                                        .mapToLong(entry -> entry.cost)
+                                        .sum()
+                                <= limit);
+    }
+
+    private static boolean isWanted(Entry entry, long nowMs) {
+        return !entry.finished && nowMs - entry.usedMs < WANTED_MS;
     }
 
     private static Id idOf(SegmentMap map, int index) {
@@ -244,7 +269,20 @@ final class ChunkCache {
         entry.loadedMs = ports.clock().monotonicMs();
         entry.usedMs = entry.loadedMs;
         entry.heldUntilMs = entry.loadedMs + HELD_MS;
+        expireLater();
         entry.loaded.complete(entry);
+    }
+
+    private void expireLater() {
+        if (!expiring && !entries.isEmpty()) {
+            expiring = true;
+            loop.schedule(KEPT_MS, () -> {
+                expiring = false;
+                long nowMs = ports.clock().monotonicMs();
+                evict(0, entry -> nowMs - entry.usedMs >= KEPT_MS);
+                expireLater();
+            });
+        }
     }
 
     private void onFailed(Entry entry, Throwable failure) {
@@ -256,11 +294,17 @@ final class ChunkCache {
     }
 
     private void evictDownTo(long limit) {
+        long nowMs = ports.clock().monotonicMs();
+        evict(limit, entry -> !held.contains(entry) && !isWanted(entry, nowMs));
+        evict(limit, entry -> !held.contains(entry));
+    }
+
+    private void evict(long limit, Predicate<Entry> which) {
         List<Entry> evicted = new ArrayList<>();
         long left = bytes;
         for (var oldest = entries.values().iterator(); left > limit && oldest.hasNext(); ) {
             Entry entry = oldest.next();
-            if (entry.chunk != null && !held.contains(entry)) {
+            if (entry.chunk != null && which.test(entry)) {
                 evicted.add(entry);
                 left -= entry.cost;
             }
@@ -286,8 +330,14 @@ final class ChunkCache {
         return ports.clock().monotonicMs() - entry.usedMs >= WARM_MS;
     }
 
+    /** Whether a reader that begins with a chunk now has come soon after it. */
+    boolean isFresh(Entry entry) {
+        return ports.clock().monotonicMs() - entry.loadedMs < READING_MS;
+    }
+
     /** Notes a read, and whether its reader is finished with the chunk. */
     void used(Entry entry, boolean finished) {
+        entry.finished = finished;
         entry.usedMs = ports.clock().monotonicMs();
         entry.heldUntilMs = Math.min(entry.loadedMs + HELD_MS, entry.usedMs + (finished ? FINISHED_MS : READING_MS));
     }

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the records of one replica that only the bucket has. On the partition's loop.
  *
- * <p>The first read of a chunk requests what follows it, also in later segments: one chunk at first, and twice as much
- * with each chunk that the reader reaches. A failure is tried again after a pause, if somebody still reads.
+ * <p>The first read of a chunk requests what follows it, also in later segments: one chunk at first, twice as much
+ * whenever the reader is close behind the downloads, and half as much when it is not. A failure is tried again after a pause, if somebody still reads.
  */
 final class RemoteReader implements RemoteRecords {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReader.class);
@@ -232,7 +232,9 @@ final class RemoteReader implements RemoteRecords {
     private void readAhead(ChunkCache.Entry entry) {
         if (!entry.isAhead) {
             entry.isAhead = true;
-            entry.aheadBytes = Math.max(entry.aheadBytes, chunks.chunkBytes());
+            long bytes = chunks.isFresh(entry) ? 2 * entry.aheadBytes : entry.aheadBytes / 2;
+            entry.aheadBytes =
+                    Math.max(chunks.chunkBytes(), Math.min(bytes, (long) MAX_CHUNKS_AHEAD * chunks.chunkBytes()));
             readAhead(entry, entry.chunk().endOffset(), entry.aheadBytes);
         }
     }
@@ -286,8 +288,7 @@ final class RemoteReader implements RemoteRecords {
                     chunks.publish(entry, catalog.objects(), lineage, Long.MAX_VALUE);
                 });
             }
-            entry.aheadBytes = Math.min(
-                    Math.max(entry.aheadBytes, 2 * from.aheadBytes), (long) MAX_CHUNKS_AHEAD * chunks.chunkBytes());
+            entry.aheadBytes = from.aheadBytes;
             covered += map.sizeInBytes(i);
         }
         return covered;
@@ -353,6 +354,10 @@ final class RemoteReader implements RemoteRecords {
                     }
                     catalog.forgetManifest();
                     return attempt.get();
+                })
+                .thenApply(answer -> {
+                    failure = null;
+                    return answer;
                 })
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(note(error)));
     }

@@ -212,7 +212,7 @@ final class ReadingBroker {
 
     List<String> chunkFiles() {
         return partitions.disk.paths().stream()
-                .filter(path -> path.endsWith(".chunk"))
+                .filter(path -> path.contains(".chunk"))
                 .toList();
     }
 

@@ -232,6 +232,31 @@ class RemoteFetchTest {
     }
 
     @Test
+    void chunksAheadDoNotEvictThoseOfSlowReaders() {
+        broker.keys.put(ChunkCache.SIZE, "1100000");
+        tiered(4, 40);
+
+        for (long offset = 0; offset < 40; offset++) {
+            long[] at = {offset, offset, offset, offset};
+            broker.await(fetch(BATCH_BYTES + 1_000, at));
+            broker.timeline.advance(5_000);
+        }
+
+        assertThat(bucket.count(Kind.DOWNLOAD)).isEqualTo(4 * 10);
+    }
+
+    @Test
+    void unusedChunksLeaveTheDisk() {
+        tiered(1, 3);
+        broker.read(0);
+        assertThat(broker.chunkFiles()).hasSize(1);
+
+        broker.timeline.advance(600_000);
+
+        assertThat(broker.chunkFiles()).isEmpty();
+    }
+
+    @Test
     void aBatchMayBeLargerThanTheCache() {
         broker.keys.put(ChunkCache.SIZE, "1024");
         tiered(3, 9, 1);
