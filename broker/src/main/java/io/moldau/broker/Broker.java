@@ -124,6 +124,7 @@ public final class Broker {
         this.telemetry = TelemetryGraph.of(context);
         parts.add(telemetry);
         parts.add(PluginGraph.of(context));
+        parts.add(RestoreGraph.of(context, control, relations, security.acls(), features));
         if (ports.bucket() != null) {
             parts.add(new TierGraph(context, ports.bucket(), replication, features));
         }

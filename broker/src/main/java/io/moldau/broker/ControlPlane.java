@@ -207,6 +207,12 @@ final class ControlPlane implements Part {
         return controllerChannel;
     }
 
+    /** The plug-in's say in new topics, or null. */
+    @Nullable
+    TopicPolicy topicPolicy() {
+        return topicPolicy;
+    }
+
     /** All handlers share it, so that its bound on topics being created holds for the whole broker. */
     AutoCreation creation() {
         return creation;

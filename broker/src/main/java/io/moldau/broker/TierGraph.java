@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.control.Forwarder;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TierPorts;
@@ -14,6 +15,8 @@ import io.moldau.broker.tier.recall.Recall;
 import io.moldau.broker.tier.recall.RecallChecks;
 import io.moldau.broker.tier.recall.RecallTurns;
 import io.moldau.broker.tier.recall.Release;
+import io.moldau.broker.tier.restore.EpochRequests;
+import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.upload.UploadDuties;
 import io.moldau.broker.tier.upload.UploadMeter;
 import io.moldau.broker.tier.upload.UploadTurns;
@@ -26,6 +29,7 @@ import java.util.List;
 final class TierGraph implements Part {
     private final BrokerContext broker;
     private final TierPorts ports;
+    private final EpochRequests epochs;
     private final UploadDuties uploads;
     private final RemoteReaders readers;
     private final RecallTurns recallTurns;
@@ -34,6 +38,8 @@ final class TierGraph implements Part {
 
     TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
         this.broker = broker;
+        this.epochs =
+                new EpochRequests(new Forwarder(broker.id(), broker.listener(), broker.dialer(), broker.metadata()));
         this.ports = new TierPorts(
                 broker.id(),
                 broker.clusterId(),
@@ -46,8 +52,10 @@ final class TierGraph implements Part {
                 broker.ports().random(),
                 broker.jobs(),
                 broker.ports().alarms());
-        this.uploads =
-                new UploadDuties(new UploadTurns(broker.loop(), ports.clock(), ports.config()), UploadMeter.NONE);
+        this.uploads = new UploadDuties(
+                new UploadTurns(broker.loop(), ports.clock(), ports.config()),
+                UploadMeter.NONE,
+                RestoreGraph.topicFiles(broker)::ensure);
         this.readers = new RemoteReaders(
                 ports,
                 broker.ports().readThreads(),
@@ -70,6 +78,7 @@ final class TierGraph implements Part {
 
     private List<Duty> duties(TieredReplica replica) {
         List<Duty> duties = new ArrayList<>();
+        duties.add(new Resumption(replica, epochs));
         duties.addAll(uploads.of(replica));
         duties.add(new Recall(replica, recallTurns, recallChecks, broker.ports().jobThreads()));
         duties.add(new Release(replica, recallChecks));

@@ -116,10 +116,11 @@ final class Witness {
                 .thenCompose(files -> {
                     CompletableFuture<Boolean> differs = new CompletableFuture<>();
                     Runnable comparison = () -> readNode(() -> compare(files, differs::complete));
-                    if (wasMember || logs.logs().isEmpty()) {
+                    if ((wasMember || logs.logs().isEmpty()) && ports.bucket() == null) {
                         comparison.run();
                     } else {
-                        // The logs may have the producer ids of a cluster whose metadata is lost.
+                        // The logs may have the producer ids of a cluster whose metadata is lost, and so may a topic
+                        // that is restored from the bucket later, when this broker already has a block of ids.
                         skipProducerIds(comparison);
                     }
                     return differs;

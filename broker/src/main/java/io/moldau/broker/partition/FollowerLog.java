@@ -58,13 +58,20 @@ public final class FollowerLog {
     /** The end of the records that the log had when it was opened; 0 once it agrees with a leader's. */
     private long uncomparedEnd;
 
+    private final Continuity continuity;
+
     FollowerLog(Log log, PartitionPorts ports, Runnable onVisible, Consumer<String> onDiverged) {
         this.onDiverged = onDiverged;
+        this.continuity = new Continuity(log);
         this.uncomparedEnd = log.endOffset();
         this.log = log;
         this.ports = ports;
         this.metrics = ports.metrics().total();
         this.onVisible = onVisible;
+    }
+
+    Continuity continuity() {
+        return continuity;
     }
 
     /** The partition of this replica. */
@@ -157,6 +164,7 @@ public final class FollowerLog {
      */
     private void adoptBounds(LeaderFetchResult result) {
         leaderHighWatermark = result.highWatermark();
+        continuity.onLeaderAt(leaderHighWatermark);
         long highWatermark = Math.min(result.highWatermark(), log.endOffset());
         boolean moved = highWatermark > log.highWatermark();
         if (moved) {

@@ -9,6 +9,7 @@ import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,9 @@ public final class Partition {
     /** The state that the controller assigned last, while this replica follows. */
     private @Nullable PartitionState followed;
 
+    /** The state in which this replica is to lead, while it waits for the bucket as a follower without a leader. */
+    private @Nullable PartitionState awaited;
+
     /** @param onDiverged receives this replica when it has stopped following, and needs an empty log */
     Partition(Log log, PartitionPorts ports, Consumer<Divergence> onDiverged) {
         this.ports = ports;
@@ -55,7 +59,7 @@ public final class Partition {
                 parked,
                 () -> requireLeader(UNKNOWN_EPOCH),
                 () -> ports.onParked().accept(this));
-        this.reads = new Reads(log, this::role, this::requireLeader, parked, ports.clock());
+        this.reads = new Reads(log, this::roleForConsumers, this::requireLeader, parked, ports.clock());
         this.followerLog = new FollowerLog(log, ports, parked::wakeConsumers, reason -> diverge(reason, onDiverged));
         log.onFlushed(parked.acknowledgements()::flushed);
         log.onStart(parked::changed);
@@ -72,6 +76,26 @@ public final class Partition {
     public Role role() {
         LeaderState leader = leadership;
         return leader == null ? role : leader.role();
+    }
+
+    private Role roleForConsumers() {
+        return leadership == null && (awaited != null || continuity().isBlank())
+                ? new Unassigned(role.leaderEpoch(), role.partitionEpoch())
+                : role();
+    }
+
+    public Continuity continuity() {
+        return followerLog.continuity();
+    }
+
+    /** The state in which this replica leads once it has looked into the bucket; null if it waits for nothing. */
+    public @Nullable PartitionState awaitedLeadership() {
+        return awaited;
+    }
+
+    /** Begins the {@link #awaitedLeadership}: the log lacks nothing that the bucket has. */
+    public void takeLeadership() {
+        becomeLeader(Objects.requireNonNull(awaited));
     }
 
     /** Fetches of this kind of reader that wait for the partition to change. */
@@ -120,6 +144,9 @@ public final class Partition {
             leadership.advanceHighWatermark();
         }
         ports.observer().onConfig(this);
+        if (awaited != null && log.dir().isOnline() && continuity().isWaived()) {
+            takeLeadership();
+        }
     }
 
     /**
@@ -148,10 +175,12 @@ public final class Partition {
             return ErrorCode.FENCED_LEADER_EPOCH;
         }
         try {
-            if (assigned.leader() == ports.brokerId()) {
-                becomeLeader(assigned);
-            } else {
+            if (assigned.leader() != ports.brokerId()) {
                 becomeFollower(assigned);
+            } else if (leadership == null && continuity().needsBucket(assigned)) {
+                awaitBucket(assigned);
+            } else {
+                becomeLeader(assigned);
             }
             log.hold(false);
             return ErrorCode.NONE;
@@ -160,10 +189,24 @@ public final class Partition {
         }
     }
 
+    private void awaitBucket(PartitionState assigned) {
+        leaveRole();
+        role = new Follower(assigned.leaderEpoch(), assigned.partitionEpoch(), NO_BROKER);
+        awaited = assigned;
+        parked.refuseAll();
+        ports.observer().onRole(this);
+        if (log.tier().remote() == null) {
+            LOG.warn(
+                    "{}: does not lead, because its records may be in a bucket, and this broker has none",
+                    ports.position(log, assigned.leaderEpoch()));
+        }
+    }
+
     /** Waiting producers keep waiting if this replica led before: its log still has their records. */
     private void becomeLeader(PartitionState assigned) {
         leaveRole();
         log.startEpoch(assigned.leaderEpoch());
+        continuity().onLeaderAt(log.endOffset());
         LeaderState leader = new LeaderState(assigned.asLeader(), log, ports, parked);
         leadership = leader;
         long highWatermark = log.highWatermark();
@@ -233,6 +276,7 @@ public final class Partition {
     private void leaveRole() {
         role = role();
         followed = null;
+        awaited = null;
         if (leadership != null) {
             leadership.end();
             leadership = null;

@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.log.store.ReplicaStatus;
 import io.moldau.broker.partition.Role.Follower;
 import io.moldau.broker.partition.Role.Leader;
+import io.moldau.controller.cluster.LeaderRecoveryState;
 import io.moldau.protocol.message.LeaderAndIsrRequest.LeaderAndIsrPartitionState;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param leader a broker id, or −1 for none
  * @param partitionEpoch the version of the partition's state in the metadata store
  * @param adding the replicas that a reassignment adds
+ * @param unclean whether the leader was elected from outside the ISR
  */
 public record PartitionState(
         int leader,
@@ -19,7 +21,19 @@ public record PartitionState(
         int partitionEpoch,
         List<Integer> isr,
         List<Integer> replicas,
-        List<Integer> adding) {
+        List<Integer> adding,
+        boolean unclean) {
+
+    /** After a clean election. */
+    public PartitionState(
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> adding) {
+        this(leader, leaderEpoch, partitionEpoch, isr, replicas, adding, false);
+    }
 
     static PartitionState of(LeaderAndIsrPartitionState state) {
         return new PartitionState(
@@ -28,7 +42,8 @@ public record PartitionState(
                 state.partitionEpoch(),
                 state.isr(),
                 state.replicas(),
-                state.addingReplicas());
+                state.addingReplicas(),
+                state.leaderRecoveryState() == LeaderRecoveryState.RECOVERING.id());
     }
 
     /**

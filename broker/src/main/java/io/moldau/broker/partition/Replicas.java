@@ -315,6 +315,10 @@ public final class Replicas {
         if (log.topicId() == null && !assigned.topicId().equals(Uuid.ZERO)) {
             log.assignTopicId(assigned.topicId());
         }
+        // A topic that is restored from a bucket begins with a later epoch.
+        if (assigned.replica() == ReplicaStatus.NEW && assigned.state().leaderEpoch() == 0) {
+            hosted(shard, log).continuity().presumeUnwritten();
+        }
         return isAhead(shard, log, assigned)
                 ? ErrorCode.STALE_CONTROLLER_EPOCH
                 : hosted(shard, log).apply(assigned.state());

@@ -298,6 +298,15 @@ public final class PartitionFixture {
                         .build(),
                 responses::add));
         scheduler.runReady();
+        on(id, shard -> {
+            // As if the bucket had nothing that an empty tiered log lacks.
+            Partition partition = shard.find(id);
+            if (partition != null && partition.awaitedLeadership() != null) {
+                partition.takeLeadership();
+            }
+            return true;
+        });
+        scheduler.runReady();
         return ErrorCode.of(
                 responses.get(0).topics().get(0).partitionErrors().get(0).errorCode());
     }

@@ -30,10 +30,22 @@ final class PartitionWrites {
             String topic,
             Collection<PartitionImage> partitions,
             Set<Integer> existing) {
+        create(builder, image, topic, partitions, existing, 0);
+    }
+
+    /** The same, with the epoch of the first leaders. */
+    static void create(
+            Decision.Builder builder,
+            ClusterImage image,
+            String topic,
+            Collection<PartitionImage> partitions,
+            Set<Integer> existing,
+            int leaderEpoch) {
         List<PartitionImage> led = new ArrayList<>(partitions.size());
         for (PartitionImage partition : partitions) {
             Optional<LeaderAndIsr> first = LeaderElection.initial(
-                    partition.replicas(), image::isLive, image::isActive, image.controllerEpoch());
+                            partition.replicas(), image::isLive, image::isActive, image.controllerEpoch())
+                    .map(state -> state.above(leaderEpoch - 1));
             if (first.isPresent()) {
                 if (!existing.contains(partition.partition())) {
                     builder.write(StoreOp.create(StorePaths.partition(topic, partition.partition()), StoreOp.NO_DATA));

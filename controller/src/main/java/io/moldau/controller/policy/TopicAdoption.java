@@ -1,9 +1,11 @@
 package io.moldau.controller.policy;
 
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.cluster.Assignment;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.controller.cluster.ClusterChange.TopicSet;
 import io.moldau.controller.cluster.ClusterImage;
+import io.moldau.controller.cluster.ConfigEntity;
 import io.moldau.controller.cluster.TopicImage;
 import io.moldau.controller.store.StoreOp;
 import io.moldau.controller.store.StorePaths;
@@ -147,11 +149,15 @@ public final class TopicAdoption {
     }
 
     private static void elect(Decision.Builder builder, ClusterImage image, TopicImage topic, StoredTopic stored) {
+        // An earlier controller may have begun to restore the topic: its leaders have to look into the bucket.
+        boolean isTiered = Boolean.parseBoolean(
+                image.config(ConfigEntity.topic(topic.name())).get(TopicTiering.ENABLE));
         PartitionWrites.create(
                 builder,
                 image,
                 topic.name(),
                 topic.newPartitions(),
-                stored.partitionNodes().orElse(Set.of()));
+                stored.partitionNodes().orElse(Set.of()),
+                isTiered ? 1 : 0);
     }
 }

@@ -74,7 +74,7 @@ public final class TopicCreation {
             return new Result<>(null, rejection.get());
         }
         Map<Integer, Assignment> assignments = assign(topic);
-        Uuid id = newTopicId(random);
+        Uuid id = topic.id() == null ? newTopicId(random) : topic.id();
         byte[] node = new TopicNode(id, assignments).encode();
         Optional<Rejection> tooLarge = checkSize(node, assignments.size());
         // Also for a topic that is too large: its placement has taken as long.
@@ -88,7 +88,7 @@ public final class TopicCreation {
                 .change(new TopicSet(created))
                 .write(StoreOp.create(StorePaths.partitions(topic.name()), StoreOp.NO_DATA));
         PartitionWrites.create(
-                builder, image, topic.name(), created.partitions().values(), Set.of());
+                builder, image, topic.name(), created.partitions().values(), Set.of(), topic.leaderEpoch());
         names.put(TopicNames.inMetrics(topic.name()), topic.name());
         listingBytes += listedBytes(topic.name());
         return Result.of(created);
@@ -114,6 +114,10 @@ public final class TopicCreation {
             return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, badName.get());
         } else if (image.deleting().contains(name)) {
             return reject(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " is still being deleted");
+        }
+        TopicImage namesake = topic.id() == null ? null : image.topic(topic.id());
+        if (namesake != null) {
+            return reject(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + namesake.name() + " has the id " + topic.id());
         }
         String other = names.get(TopicNames.inMetrics(name));
         if (image.topic(name) != null || name.equals(other)) {

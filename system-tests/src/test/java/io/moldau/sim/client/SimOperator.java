@@ -222,6 +222,14 @@ public final class SimOperator {
                 call(request, ConsumerGroupHeartbeatResponse.class, ConsumerGroupHeartbeatResponse::errorCode)));
     }
 
+    /** Sends a request until it has a response, whatever that says. */
+    public <R extends ApiMessage> void askController(ApiMessage request, Class<R> type, Consumer<R> done) {
+        add(() -> client.sendToController(call(request, type, answer -> {
+            done.accept(answer);
+            return ErrorCode.NONE.code();
+        })));
+    }
+
     private static int errorOf(AlterPartitionReassignmentsResponse answer) {
         return answer.errorCode() != ErrorCode.NONE.code()
                 ? answer.errorCode()

@@ -28,7 +28,7 @@ public final class TopicPolicy {
     private static final int REFUSALS_MS = 30_000;
 
     /** Creates topics or pretends to. The answer has a result for each, or is empty if this is not the controller. */
-    interface Creation extends BiConsumer<List<NewTopic>, Consumer<Optional<List<Result<TopicImage>>>>> {}
+    public interface Creation extends BiConsumer<List<NewTopic>, Consumer<Optional<List<Result<TopicImage>>>>> {}
 
     private final Plugin<CreateTopicPolicyPort> policy;
     private final Loop loop;
@@ -46,7 +46,7 @@ public final class TopicPolicy {
     }
 
     /** A creation that passes to {@code real} only the topics that {@code trial} and then the policy have accepted. */
-    Creation guard(String client, Creation trial, Creation real) {
+    public Creation guard(String client, Creation trial, Creation real) {
         PolicyCalls<CreateTopicPolicyPort> calls = new PolicyCalls<>(policy, client, loop);
         return (topics, done) -> trial.accept(
                 topics,

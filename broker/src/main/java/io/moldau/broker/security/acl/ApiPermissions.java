@@ -26,7 +26,6 @@ import static io.moldau.broker.security.acl.Permission.READ_TOPIC;
 import static io.moldau.broker.security.acl.Permission.WRITE_TOPIC;
 import static io.moldau.broker.security.acl.Permission.WRITE_TRANSACTIONAL_ID;
 
-import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.message.AddOffsetsToTxnRequest;
 import io.moldau.protocol.message.ApiMessage;
@@ -89,6 +88,9 @@ public final class ApiPermissions {
 
             // Strays: their names show topics, past the ACLs of topics.
             case DESCRIBE_STRAYS, ALTER_STRAY, OVERRIDE_PARTITION -> requires(ALTER_CLUSTER);
+            // The bucket has the topics, groups and ACLs of other clusters.
+            case DESCRIBE_REMOTE_TOPICS, DESCRIBE_REMOTE_CLUSTER -> requires(ALTER_CLUSTER);
+            case RESTORE_TOPIC -> requires(ALTER_CLUSTER).and(requires(CREATE_IN_CLUSTER));
             // Jobs
             case SCAN -> requires(READ_TOPIC, ScanRequest::topic);
             case PLAN_SCAN, SCAN_STEP -> requires(CLUSTER_ACTION);

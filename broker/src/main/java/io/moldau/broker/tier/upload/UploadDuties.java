@@ -3,15 +3,23 @@ package io.moldau.broker.tier.upload;
 import io.moldau.broker.tier.Duty;
 import io.moldau.broker.tier.TieredReplica;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Creates the duties of this package for the replicas of one broker. Any thread. */
-public record UploadDuties(UploadTurns turns, UploadMeter meter) {
+public record UploadDuties(
+        UploadTurns turns, UploadMeter meter, Function<TieredReplica, CompletableFuture<Boolean>> describeTopic) {
+    /** For a bucket that describes no topics. */
+    public UploadDuties(UploadTurns turns, UploadMeter meter) {
+        this(turns, meter, replica -> CompletableFuture.completedFuture(true));
+    }
+
     /** The duties of one replica, in their order. On its loop. */
     public List<Duty> of(TieredReplica replica) {
         var orphans = new Orphans(replica, turns.sweeps);
         return List.of(
                 new Claim(replica, orphans),
-                new Uploads(replica, turns.uploads, orphans, meter),
+                new Uploads(replica, turns.uploads, orphans, meter, () -> describeTopic.apply(replica)),
                 new RemoteRetention(replica, orphans, meter),
                 new LocalRetention(replica),
                 orphans);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A leader's uploads: each continues at the manifest's end, and ends with a local segment. */
@@ -38,6 +39,7 @@ final class Uploads implements Duty {
     private final Log log;
     private final Turn turn;
     private final UploadMeter meter;
+    private final Supplier<CompletableFuture<Boolean>> describeTopic;
     private final Wakeup wakeup;
     private final Orphans orphans;
 
@@ -50,12 +52,18 @@ final class Uploads implements Duty {
     /** The last time at which all records were uploaded or sealed, on the monotonic clock; unknown at first. */
     private OptionalLong cleanMs = OptionalLong.empty();
 
-    Uploads(TieredReplica replica, Turns turns, Orphans orphans, UploadMeter meter) {
+    Uploads(
+            TieredReplica replica,
+            Turns turns,
+            Orphans orphans,
+            UploadMeter meter,
+            Supplier<CompletableFuture<Boolean>> describeTopic) {
         this.replica = replica;
         this.log = replica.log();
         this.turn = new Turn(replica, turns);
         this.orphans = orphans;
         this.meter = meter;
+        this.describeTopic = describeTopic;
         this.wakeup = new Wakeup(replica);
         log.tier().onRoll(() -> {
             waitMs = FIRST_WAIT_MS;
@@ -166,7 +174,9 @@ final class Uploads implements Duty {
     private CompletableFuture<Manifest> stored(Manifest manifest) {
         return manifest.generation() > 0
                 ? completedFuture(manifest)
-                : replica.manifests().write(manifest);
+                : describeTopic
+                        .get()
+                        .thenCompose(described -> replica.manifests().write(manifest));
     }
 
     private CompletableFuture<Manifest> upload(Manifest basis, Sealed local, long position, OffsetRange offsets) {

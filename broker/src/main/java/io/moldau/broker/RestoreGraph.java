@@ -1,0 +1,73 @@
+package io.moldau.broker;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.remote.DescribeRemoteClusterHandler;
+import io.moldau.broker.api.remote.DescribeRemoteTopicsHandler;
+import io.moldau.broker.api.remote.RestoreTopicHandler;
+import io.moldau.broker.metadata.FeatureLevels;
+import io.moldau.broker.security.acl.AclFeed;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.restore.ClusterState;
+import io.moldau.broker.tier.restore.Descriptions;
+import io.moldau.broker.tier.restore.RemoteTopics;
+import io.moldau.broker.tier.restore.RestoringCluster;
+import io.moldau.broker.tier.restore.TopicFiles;
+import io.moldau.config.Feature;
+import io.moldau.config.RemoteConfig;
+import io.moldau.protocol.security.acl.AclFilter;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a broker's graph that describes its cluster in the bucket, and restores another one from there. A broker
+ * without a bucket only refuses the requests.
+ */
+record RestoreGraph(List<ApiHandler<?>> handlers) implements Part {
+    static RestoreGraph of(
+            BrokerContext broker,
+            ControlPlane control,
+            RelationGraph relations,
+            @Nullable AclFeed acls,
+            FeatureLevels features) {
+        BrokerPorts ports = broker.ports();
+        BooleanSupplier inForce = () -> features.inForce().level(Feature.REMOTE) > 0;
+        ObjectStore store = ports.bucket();
+        RemoteTopics topics = store == null ? null : new RemoteTopics(new Bucket(store, broker.loop()));
+        if (topics != null) {
+            Descriptions.keep(
+                    topics.bucket(),
+                    new ClusterState(
+                            topicFiles(broker),
+                            () -> acls == null ? List.of() : acls.image().list(AclFilter.ALL),
+                            ports.store(),
+                            relations.catalog(),
+                            relations.gatherer(),
+                            ports.clock()),
+                    () -> RemoteConfig.of(broker.configs().broker().get().settings()),
+                    () -> !broker.stopping().get()
+                            && control.controller().image().isPresent()
+                            && broker.image().controllerId() == broker.id()
+                            && inForce.getAsBoolean(),
+                    ports.alarms());
+        }
+        var cluster = new RestoringCluster(
+                broker.clusterId(),
+                broker.configs().broker()::get,
+                inForce,
+                control.controller(),
+                control.topicPolicy(),
+                broker.metadata(),
+                ports.store());
+        return new RestoreGraph(List.of(
+                new DescribeRemoteTopicsHandler(topics),
+                new DescribeRemoteClusterHandler(topics),
+                new RestoreTopicHandler(topics, cluster)));
+    }
+
+    static TopicFiles topicFiles(BrokerContext broker) {
+        return new TopicFiles(
+                broker.clusterId(), broker::image, broker.configs().topics()::of);
+    }
+}

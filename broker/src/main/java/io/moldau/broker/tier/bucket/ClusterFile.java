@@ -1,0 +1,54 @@
+package io.moldau.broker.tier.bucket;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a new cluster needs beside the tiered topics, without any secret. Immutable.
+ *
+ * @param version of the format
+ * @param topics all but the internal ones
+ */
+public record ClusterFile(
+        int version, List<TopicFile> topics, List<Acl> acls, List<Quota> quotas, List<Offset> offsets) {
+    public static final int VERSION = 1;
+
+    /** Below it each cluster has its file. */
+    public static final String DIRECTORY = "clusters/";
+
+    public static final String SUFFIX = ".json";
+
+    /** An ACL, with the protocol's codes for its constants. */
+    public record Acl(
+            byte resourceType,
+            String resourceName,
+            byte patternType,
+            String principal,
+            String host,
+            byte operation,
+            byte permission) {}
+
+    /**
+     * One limit of a user, a client id or an address.
+     *
+     * @param entity its names by their types; an empty name is the default
+     */
+    public record Quota(Map<String, String> entity, String key, double value) {}
+
+    /** The offset that a group has committed in a partition, and when. */
+    public record Offset(String group, String topic, int partition, long offset, long committedMs) {}
+
+    public static String keyOf(String clusterId) {
+        return DIRECTORY + clusterId + SUFFIX;
+    }
+
+    /** The file of a cluster, or null if there is none; on the bucket's loop. */
+    public static CompletableFuture<@Nullable ClusterFile> read(Bucket bucket, String clusterId) {
+        String key = keyOf(clusterId);
+        return bucket.call(store -> store.get(key))
+                .thenApply(found ->
+                        found == null ? null : BucketJson.read(key, found.bytes(), ClusterFile.class, VERSION));
+    }
+}

@@ -1,0 +1,117 @@
+package io.moldau.broker.tier.restore;
+
+import io.moldau.broker.metadata.MetadataImage;
+import io.moldau.broker.metadata.TopicMetadata;
+import io.moldau.broker.tier.TieredReplica;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.ObjectStore;
+import io.moldau.broker.tier.bucket.TopicFile;
+import io.moldau.config.ConfigEntry;
+import io.moldau.config.ConfigSource;
+import io.moldau.config.Settings;
+import io.moldau.config.TopicConfig;
+import io.moldau.protocol.wire.Uuid;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the topics of this cluster, and writes their {@link TopicFile}s. Remembers nothing; any thread. */
+public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Function<String, TopicConfig> configs) {
+    /** The keys by which the defaults of other brokers could delete restored records. */
+    private static final List<String> LIMITS = List.of("cleanup.policy", "retention.bytes", "retention.ms");
+
+    /** All topics, sorted by name. */
+    List<TopicFile> all() {
+        return image.get().topics().values().stream()
+                .flatMap(topic -> Stream.ofNullable(describe(topic.id())))
+                .sorted(Comparator.comparing(TopicFile::name))
+                .toList();
+    }
+
+    /** The topic as this broker knows it now; null if it is deleted, or a partition is not known yet. */
+    @Nullable
+    TopicFile describe(Uuid id) {
+        TopicMetadata topic = image.get().topic(id);
+        if (topic == null || topic.partitions().isEmpty()) {
+            return null;
+        }
+        Settings settings = configs.apply(topic.name()).settings();
+        SortedMap<String, String> own = new TreeMap<>();
+        SortedMap<String, String> inherited = new TreeMap<>();
+        for (ConfigEntry entry : settings.entriesOf(ConfigSource.DYNAMIC_TOPIC_CONFIG)) {
+            if (entry.value() != null && !entry.key().sensitive()) {
+                own.put(entry.key().name(), entry.value());
+            }
+        }
+        for (ConfigEntry entry : settings.entries(LIMITS::contains)) {
+            if (entry.value() != null && !own.containsKey(entry.key().name())) {
+                inherited.put(entry.key().name(), entry.value());
+            }
+        }
+        // A reassignment adds replicas for a while.
+        int replicationFactor = topic.partitions().values().stream()
+                .mapToInt(partition -> partition.replicas().size())
+                .min()
+                .orElseThrow();
+        int partitions = Collections.max(topic.partitions().keySet()) + 1;
+        return new TopicFile(
+                TopicFile.VERSION,
+                topic.name(),
+                id.toString(),
+                clusterId,
+                partitions,
+                replicationFactor,
+                own,
+                inherited);
+    }
+
+    /**
+     * Creates the file of a replica's topic if the bucket has none: before the partition's first manifest.
+     *
+     * @return completes on the replica's loop; fails if another cluster has taken the topic over
+     */
+    public CompletableFuture<Boolean> ensure(TieredReplica replica) {
+        Uuid id = Objects.requireNonNull(replica.log().topicId());
+        return write(replica.objects().bucket(), id, true).thenApply(written -> {
+            if (!written) {
+                throw new UncheckedIOException(
+                        new IOException("the topic is unknown, or its directory belongs to another cluster"));
+            }
+            return true;
+        });
+    }
+
+    /**
+     * Makes the file of a topic describe it as it is when the last request ends.
+     *
+     * @return whether the bucket has that file, on its loop
+     */
+    CompletableFuture<Boolean> write(Bucket bucket, Uuid id, boolean mayCreate) {
+        String directory = Bucket.directoryOf(image.get().nameOf(id), id);
+        return TopicFile.read(bucket, directory).thenCompose(stored -> {
+            TopicFile wanted = describe(id);
+            if (wanted == null
+                    || (stored == null ? !mayCreate : !stored.file().clusterId().equals(clusterId))) {
+                return CompletableFuture.completedFuture(false);
+            } else if (stored != null && stored.file().equals(wanted)) {
+                return CompletableFuture.completedFuture(true);
+            }
+            String expected = stored == null ? ObjectStore.ABSENT : stored.version();
+            return bucket.call(store -> store.putIf(directory + TopicFile.NAME, BucketJson.write(wanted), expected))
+                    .thenCompose(version -> version != null && wanted.equals(describe(id))
+                            ? CompletableFuture.completedFuture(true)
+                            : write(bucket, id, mayCreate));
+        });
+    }
+}
