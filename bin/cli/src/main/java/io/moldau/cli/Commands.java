@@ -86,6 +86,8 @@ import io.moldau.cli.recover.Recover;
 import io.moldau.cli.recover.RecoverConfirm;
 import io.moldau.cli.recover.RecoverInventory;
 import io.moldau.cli.recover.RestoreMetadata;
+import io.moldau.cli.remote.RemoteList;
+import io.moldau.cli.remote.RemoteRestore;
 import io.moldau.cli.rules.InvariantsCheck;
 import io.moldau.cli.rules.RulesList;
 import io.moldau.cli.rules.RulesLoad;
@@ -224,6 +226,11 @@ final class Commands {
                         "Make a stray the log of its partition again",
                         c -> new LogAdopt(c, admins, Pause::real))
                 .add("log discard", "Delete a stray for good", c -> new LogDiscard(c, admins))
+                .add("remote list", "List the topics in the brokers' bucket", c -> new RemoteList(c, admins))
+                .add(
+                        "remote restore",
+                        "Restore topics or a whole cluster from the bucket",
+                        c -> new RemoteRestore(c, admins))
                 .add(
                         "cluster status",
                         "Show the brokers and the health of the partitions",

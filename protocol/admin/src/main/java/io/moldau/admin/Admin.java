@@ -96,6 +96,11 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this client does not know strays");
     }
 
+    /** What the brokers' bucket has; usable until this client is closed. */
+    default RemoteAdmin remote() {
+        throw new UnsupportedOperationException("this client does not know buckets");
+    }
+
     /** The levels of the cluster's features; usable until this client is closed. */
     default FeatureAdmin features() {
         throw new UnsupportedOperationException("this client does not know features");

@@ -292,6 +292,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public RemoteAdmin remote() {
+        return new ClusterRemote(router);
+    }
+
+    @Override
     public LogAdmin logs() {
         return new ClusterLogs(router);
     }

@@ -256,7 +256,7 @@ class LostMetadataIT {
         return new ProducerRecord<>(LEDGER.topic(), LEDGER.partition(), LONG_AGO_MS, null, value);
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
