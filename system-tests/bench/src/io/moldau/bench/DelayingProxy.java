@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +50,7 @@ final class DelayingProxy implements AutoCloseable {
     /** The requests since the last call, by method. Listings are LIST: S3 bills them as it does writes. */
     Map<String, Integer> takeCounts() {
         Map<String, Integer> counts = new TreeMap<>();
-        for (String method : requests.keySet()) {
+        for (String method : List.copyOf(requests.keySet())) {
             counts.put(method, requests.remove(method));
         }
         return counts;

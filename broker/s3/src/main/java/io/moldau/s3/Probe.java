@@ -3,10 +3,8 @@ package io.moldau.s3;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.store.Request;
 import io.moldau.s3.S3Connection.Refusal;
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,25 +19,25 @@ record Probe(@Nullable String defect, boolean revives) {
                     + " its successor's manifest; use a store that has them, and restart the broker";
     private static final String OTHER_VERSION = "\"" + "0".repeat(32) + "\"";
 
-    /** Writes and deletes a small object. Throws if that shows nothing. */
-    @SuppressWarnings("try") // unlike a finally block, it does not hide the first error behind a second
-    static Probe run(S3Objects objects, Request request) throws IOException {
-        String key = "probe-" + UUID.randomUUID();
+    /** Writes and deletes an object that no one else uses. Throws if that shows nothing. */
+    static Probe run(S3Objects objects, Request request, String key) throws IOException {
         byte[] body = {'1'};
         Checksum sum = objects.checksum(body);
-        try (Closeable unused = () -> objects.delete(request, List.of(key))) {
-            boolean revives = objects.write(request, key, body, sum, OTHER_VERSION) != null;
-            objects.write(request, key, body, sum, null);
-            String defect = null;
-            if (objects.write(request, key, body, sum, ObjectStore.ABSENT) != null) {
-                defect = IGNORED.formatted("If-None-Match");
-            } else if (objects.write(request, key, body, sum, OTHER_VERSION) != null) {
-                defect = IGNORED.formatted("If-Match");
-            } else if (sum.md5() != null && takesWrongSum(objects, request, key, sum)) {
-                defect = "the store ignores Content-MD5; try moldau.remote.s3.checksum=crc32c";
-            }
-            return new Probe(defect, revives);
+        objects.write(request, key, body, sum, null);
+        String defect = null;
+        if (objects.write(request, key, body, sum, ObjectStore.ABSENT) != null) {
+            defect = IGNORED.formatted("If-None-Match");
+        } else if (objects.write(request, key, body, sum, OTHER_VERSION) != null) {
+            defect = IGNORED.formatted("If-Match");
+        } else if (sum.md5() != null && takesWrongSum(objects, request, key, sum)) {
+            defect = "the store ignores Content-MD5; try moldau.remote.s3.checksum=crc32c";
         }
+        objects.delete(request, List.of(key));
+        boolean revives = defect == null && objects.write(request, key, body, sum, OTHER_VERSION) != null;
+        if (revives) {
+            objects.delete(request, List.of(key));
+        }
+        return new Probe(defect, revives);
     }
 
     private static boolean takesWrongSum(S3Objects objects, Request request, String key, Checksum sum)

@@ -14,6 +14,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -38,6 +39,10 @@ final class S3Objects implements AutoCloseable {
 
     private final S3Connection s3;
     private final ExecutorService partThreads = Executors.newCachedThreadPool(Lane.daemons("upload-part"));
+
+    /** The same for each attempt, so that those that fail leave one object at most. */
+    private final String probeKey = "probe-" + UUID.randomUUID();
+
     private @Nullable Probe probe;
 
     S3Objects(S3Connection s3) {
@@ -252,7 +257,7 @@ final class S3Objects implements AutoCloseable {
 
     private synchronized Probe requireFit(Request request) throws IOException {
         if (probe == null) {
-            probe = Probe.run(this, request);
+            probe = Probe.run(this, request, probeKey);
             request.progressed();
         }
         if (probe.defect() != null) {

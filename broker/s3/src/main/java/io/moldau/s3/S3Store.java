@@ -56,7 +56,7 @@ public final class S3Store implements ObjectStore {
                 .run(
                         "upload " + key,
                         request -> objects(request)
-                                .upload(key, new FileRange(request, from, position, bytes), this::abort));
+                                .upload(key, new FileRange(request, from, position, bytes), this::discard));
     }
 
     @Override
@@ -105,6 +105,11 @@ public final class S3Store implements ObjectStore {
         if (open != null) {
             open.close();
         }
+    }
+
+    /** If this fails as well, the upload is among the {@link #unfinished} ones. */
+    private void discard(Unfinished upload) {
+        CompletableFuture<Void> unused = abort(upload);
     }
 
     /** Closing does not wait for this, which may ask the network for a region. */

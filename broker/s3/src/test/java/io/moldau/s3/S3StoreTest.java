@@ -13,12 +13,15 @@ import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.config.StoreConfig;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -58,7 +61,7 @@ class S3StoreTest {
     void start(@TempDir Path directory) throws Exception {
         file = FileDisk.scratch(directory).open("segment", Disk.Access.WRITE);
         file.write(ByteBuffer.allocate(3 * PART_BYTES), 0);
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             try (exchange) {
@@ -181,6 +184,21 @@ class S3StoreTest {
 
         failure(store.download("segment", 0, 1_000_000, file, 0)).hasMessageContaining("no progress");
         assertThat(await(hungUp)).isNotNull();
+    }
+
+    @Test
+    void keepsItsConnection() throws Exception {
+        Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
+        behaviour = exchange -> {
+            clients.add(exchange.getRemoteAddress());
+            beginRange(exchange, 100).write(new byte[100]);
+        };
+
+        await(store.download("segment", 0, 100, file, 0));
+        await(store.get("manifest"));
+        await(store.download("segment", 0, 100, file, 0));
+
+        assertThat(clients).hasSize(1);
     }
 
     @Test

@@ -30,6 +30,7 @@ public final class Lane implements AutoCloseable {
     /** The blocking work of a request. */
     @FunctionalInterface
     public interface Work<T extends @Nullable Object> {
+        @Nullable
         T run(Request request) throws IOException;
     }
 
