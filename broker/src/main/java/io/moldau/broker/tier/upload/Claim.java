@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.LogTier;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.segment.OffsetRange;
 import io.moldau.broker.tier.Duty;
@@ -72,6 +73,14 @@ final class Claim implements Duty {
                 }
             });
         });
+    }
+
+    @Override
+    public void onChange() {
+        if (manifests.leaderEpoch() >= 0 && manifests.leaderEpoch() != readEpoch && manifests.claimed() == null) {
+            // What the replica has learned as a follower may be old.
+            log.tier().setUploadedEnd(LogTier.UNKNOWN);
+        }
     }
 
     private boolean stillLeads(int epoch) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.log.Batches;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.LogTier;
 import io.moldau.broker.log.checkpoint.EpochStart;
 import io.moldau.broker.log.producer.ActiveProducer;
 import io.moldau.broker.log.producer.ProducerStates;
@@ -192,6 +193,23 @@ class ClaimTest {
         leader.segments(1);
         assertThat(leader.manifest().endOffset()).isEqualTo(9);
         leader.assertNoOrphans();
+    }
+
+    @Test
+    void aNewLeaderDoesNotTakeWhatItKnewForTheBucketsEnd() {
+        leader.segments(2, 2);
+        other.copy(leader, 2);
+        other.set("local.retention.bytes", 0).roll();
+        timeline.advance(PASS_MS);
+        assertThat(other.<Long>ask(log -> log.tier().uploadedEnd())).isEqualTo(2);
+        other.copy(leader, 4);
+        bucket.inject(BucketFault.FAILING);
+        other.lead(1);
+        assertThat(other.<Long>ask(log -> log.tier().uploadedEnd())).isEqualTo(LogTier.UNKNOWN);
+
+        bucket.heal();
+        timeline.advance(PASS_MS);
+        assertThat(other.<Long>ask(log -> log.tier().uploadedEnd())).isEqualTo(4);
     }
 
     @Test
