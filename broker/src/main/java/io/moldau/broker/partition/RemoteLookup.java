@@ -18,7 +18,8 @@ final class RemoteLookup {
     /** Whether the answer for a timestamp depends on the bucket. */
     static boolean isNeeded(Log log, long timestamp) {
         if (timestamp == OffsetLookup.LATEST_TIERED || timestamp == OffsetLookup.EARLIEST_PENDING_UPLOAD) {
-            return log.tier().hasRemoteRecords() || TopicTiering.of(log.config()).enabled();
+            return log.tier().hasRemoteRecords()
+                    || TopicTiering.of(log.config()).enabled();
         }
         return (timestamp >= 0 || timestamp == OffsetLookup.MAX_TIMESTAMP)
                 && log.tier().hasRemoteRecords();

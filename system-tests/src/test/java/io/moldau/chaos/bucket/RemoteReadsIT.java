@@ -66,7 +66,8 @@ class RemoteReadsIT {
             await().atMost(Limits.HANG)
                     .pollDelay(Duration.ZERO)
                     .ignoreException(ExecutionException.class)
-                    .untilAsserted(() -> admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(settings)))
+                    .untilAsserted(() -> admin.createTopics(
+                                    List.of(new NewTopic("orders", 1, (short) 1).configs(settings)))
                             .all()
                             .get());
             produce();
@@ -118,19 +119,27 @@ class RemoteReadsIT {
 
     private static List<Integer> consume(String isolation) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", BROKER.bootstrap(),
-                "isolation.level", isolation,
-                "auto.offset.reset", "none",
-                "fetch.max.wait.ms", 50);
+                "bootstrap.servers",
+                BROKER.bootstrap(),
+                "isolation.level",
+                isolation,
+                "auto.offset.reset",
+                "none",
+                "fetch.max.wait.ms",
+                50);
         List<Integer> numbers = new ArrayList<>();
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(ORDERS));
             consumer.seek(ORDERS, 0);
-            await().atMost(Limits.HANG).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-                consumer.poll(Duration.ofMillis(100))
-                        .forEach(record -> numbers.add(Integer.valueOf(record.value().replace(PADDING, ""))));
-                return numbers.contains(TRANSACTIONS * RECORDS - 1);
-            });
+            await().atMost(Limits.HANG)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> numbers.add(
+                                        Integer.valueOf(record.value().replace(PADDING, ""))));
+                        return numbers.contains(TRANSACTIONS * RECORDS - 1);
+                    });
         }
         return numbers;
     }

@@ -111,8 +111,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         Set<String> denied = denied(request.access(), body);
         var queries = new PartitionCalls<Query, CompletableFuture<ListOffsetsPartitionResponse>>(
                 denied,
-                (partition, query) -> answer(partition, query)
-                        .exceptionally(error -> failed(query, errorOf(request, error))),
+                (partition, query) ->
+                        answer(partition, query).exceptionally(error -> failed(query, errorOf(request, error))),
                 (query, error) -> CompletableFuture.completedFuture(failed(query, error.error())));
         Consumer<List<CompletableFuture<ListOffsetsPartitionResponse>>> respond =
                 answers -> respond(request, body, calls, answers);

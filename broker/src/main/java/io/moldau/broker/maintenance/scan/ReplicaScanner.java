@@ -86,7 +86,8 @@ public final class ReplicaScanner {
                 request.topicId(),
                 replica -> {
                     var unused = plan(replica, request)
-                            .whenComplete((plan, error) -> done.accept(error == null ? plan : planFailure(errorOf(error))));
+                            .whenComplete(
+                                    (plan, error) -> done.accept(error == null ? plan : planFailure(errorOf(error))));
                 },
                 error -> done.accept(planFailure(error)));
     }
@@ -105,7 +106,8 @@ public final class ReplicaScanner {
         }
         return replica.reads()
                 .lookUpOffset(reader, request.sinceMs(), ANY_EPOCH)
-                .thenCompose(first -> plan(log, request, first.offset() < 0 ? end : Math.max(start, first.offset()), end));
+                .thenCompose(
+                        first -> plan(log, request, first.offset() < 0 ? end : Math.max(start, first.offset()), end));
     }
 
     private static CompletableFuture<PlanScanResponse> plan(Log log, PlanScanRequest request, long start, long end) {
@@ -121,7 +123,8 @@ public final class ReplicaScanner {
             List<SegmentRange> ranges = split(segments, start, border, each);
             ranges.addAll(local);
             if (ranges.size() > maxRanges) {
-                long bytes = ranges.stream().mapToLong(SegmentRange::sizeInBytes).sum();
+                long bytes =
+                        ranges.stream().mapToLong(SegmentRange::sizeInBytes).sum();
                 return planOf(log, List.of(new SegmentRange(start, end, bytes)));
             }
             return planOf(log, ranges);
@@ -133,7 +136,8 @@ public final class ReplicaScanner {
         List<RemoteRecords.Extent> segments = all.stream()
                 .filter(segment -> segment.endOffset() > start && segment.baseOffset() < end)
                 .toList();
-        long total = segments.stream().mapToLong(RemoteRecords.Extent::sizeInBytes).sum();
+        long total =
+                segments.stream().mapToLong(RemoteRecords.Extent::sizeInBytes).sum();
         long minBytes = Math.max(TASK_BYTES, total / maxRanges + 1);
         List<SegmentRange> ranges = new ArrayList<>();
         long offset = start;

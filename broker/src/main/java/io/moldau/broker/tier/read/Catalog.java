@@ -124,7 +124,8 @@ final class Catalog {
     }
 
     CompletableFuture<SegmentMap> mapOf(RemoteSegment segment) {
-        return cache.get(objects.key(segment, SegmentFiles.OFFSET_INDEX), () -> readMap(segment), SegmentMap::heapBytes);
+        return cache.get(
+                objects.key(segment, SegmentFiles.OFFSET_INDEX), () -> readMap(segment), SegmentMap::heapBytes);
     }
 
     void forgetMap(RemoteSegment segment) {

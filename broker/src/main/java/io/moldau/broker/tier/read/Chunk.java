@@ -92,9 +92,12 @@ final class Chunk {
         LogSlice slice = null;
         try {
             var cursor = new BatchCursor(BatchCursor.SMALL_WINDOW_BYTES);
-            int end = upperOffset < endOffset && seek(cursor, file, upperOffset) ? (int) cursor.position() : sizeInBytes;
+            int end =
+                    upperOffset < endOffset && seek(cursor, file, upperOffset) ? (int) cursor.position() : sizeInBytes;
             boolean more = seek(cursor, file, offset);
-            while (more && (cursor.isEmptyBatch() || (query.skipsMarkers() && cursor.batch().isControl()))) {
+            while (more
+                    && (cursor.isEmptyBatch()
+                            || (query.skipsMarkers() && cursor.batch().isControl()))) {
                 more = cursor.next();
             }
             if (!more || cursor.position() >= end) {

@@ -157,7 +157,9 @@ final class ChunkCache {
             entry.place = new Place(partition.directory(), from);
             entry.lineage = lineage;
             // What lies within its offsets is of another history, or was divided in another way.
-            places.subMap(entry.place, new Place(partition.directory(), entry.chunk().endOffset()))
+            places.subMap(
+                            entry.place,
+                            new Place(partition.directory(), entry.chunk().endOffset()))
                     .clear();
             places.put(entry.place, entry);
         }

@@ -124,15 +124,16 @@ final class RemoteReader implements RemoteRecords {
             miss = added;
             misses.put(offset, added);
             ports.counters().increment(CacheMetric.MISSES);
-            var unused = load.apply(offset).whenComplete((chunk, error) -> loop.execute(() -> {
-                if (error == null) {
-                    failures = 0;
-                    failure = null;
-                    end(offset, added);
-                } else {
-                    onFailure(offset, added, error);
-                }
-            }));
+            var unused = load.apply(offset)
+                    .whenComplete((chunk, error) -> loop.execute(() -> {
+                        if (error == null) {
+                            failures = 0;
+                            failure = null;
+                            end(offset, added);
+                        } else {
+                            onFailure(offset, added, error);
+                        }
+                    }));
         }
         if (miss != null) {
             if (miss.damage != null) {
@@ -201,7 +202,9 @@ final class RemoteReader implements RemoteRecords {
 
     /** Loads the first chunk that ends after an offset. */
     private CompletableFuture<ChunkCache.Entry> chunkAt(long offset) {
-        return catalog.from(offset).thenCompose(listing -> chunkAt(listing.lineage(), listing.segments().get(0), offset));
+        return catalog.from(offset)
+                .thenCompose(
+                        listing -> chunkAt(listing.lineage(), listing.segments().get(0), offset));
     }
 
     private CompletableFuture<ChunkCache.Entry> chunkAt(Lineage lineage, RemoteSegment segment, long offset) {
@@ -276,7 +279,8 @@ final class RemoteReader implements RemoteRecords {
     private long prefetch(ChunkCache.Entry from, Lineage lineage, SegmentMap map, int first, long bytes) {
         long covered = 0;
         for (int i = first; i < map.chunks() && covered < bytes; i++) {
-            ChunkCache.Entry entry = chunks.prefetch(catalog.objects().bucket(), log.dir().disk(), map, i);
+            ChunkCache.Entry entry =
+                    chunks.prefetch(catalog.objects().bucket(), log.dir().disk(), map, i);
             if (entry == null) {
                 from.isAhead = false;
                 return bytes;

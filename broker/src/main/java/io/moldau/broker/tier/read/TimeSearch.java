@@ -38,7 +38,8 @@ final class TimeSearch {
     private final long upperOffset;
 
     /** @param upperOffset exclusive */
-    TimeSearch(Catalog catalog, ChunkCache chunks, Loader loader, Manifest manifest, long fromOffset, long upperOffset) {
+    TimeSearch(
+            Catalog catalog, ChunkCache chunks, Loader loader, Manifest manifest, long fromOffset, long upperOffset) {
         this.catalog = catalog;
         this.chunks = chunks;
         this.loader = loader;
@@ -175,7 +176,8 @@ final class TimeSearch {
         long[] largest = {RecordBatch.NO_TIMESTAMP};
         chunk.visit(offset, batch -> {
             if (batch.lastOffset() >= offset && batch.maxTimestamp() > largest[0]) {
-                largest[0] = Math.max(largest[0], batch.baseOffset() < offset ? largestFrom(batch, offset) : batch.maxTimestamp());
+                largest[0] = Math.max(
+                        largest[0], batch.baseOffset() < offset ? largestFrom(batch, offset) : batch.maxTimestamp());
             }
             return true;
         });

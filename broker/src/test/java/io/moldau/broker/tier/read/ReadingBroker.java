@@ -185,7 +185,9 @@ final class ReadingBroker {
     void segments(int partition, int... batches) {
         for (int count : batches) {
             for (int i = 0; i < count; i++) {
-                append(partition, Batches.ofSize(BATCH_BYTES, 1_000 + 10 * log(partition).endOffset()));
+                append(
+                        partition,
+                        Batches.ofSize(BATCH_BYTES, 1_000 + 10 * log(partition).endOffset()));
             }
             roll(partition);
         }

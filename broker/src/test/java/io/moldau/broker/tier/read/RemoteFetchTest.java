@@ -108,8 +108,11 @@ class RemoteFetchTest {
         assertThat(broker.await(fetch(ALL, starts)))
                 .allSatisfy(data -> assertThat(offsets(data)).hasSize(3));
         List<PartitionData> limited = broker.await(fetch(45_000, starts).maxBytes(100_000));
-        assertThat(limited).allSatisfy(data -> assertThat(data.records().sizeInBytes()).isLessThanOrEqualTo(45_000));
-        assertThat(limited.stream().mapToInt(data -> data.records().sizeInBytes()).sum())
+        assertThat(limited)
+                .allSatisfy(data -> assertThat(data.records().sizeInBytes()).isLessThanOrEqualTo(45_000));
+        assertThat(limited.stream()
+                        .mapToInt(data -> data.records().sizeInBytes())
+                        .sum())
                 .isBetween(80_000, 100_000);
     }
 
@@ -173,8 +176,8 @@ class RemoteFetchTest {
     void theEndOfAChunkDoesNotWaitForMinBytes() {
         tiered(1, 20);
 
-        assertThat(durationMs(() -> assertThat(
-                                offsets(broker.await(fetch(ALL, 0).minBytes(ALL)).get(0)))
+        assertThat(durationMs(() -> assertThat(offsets(
+                                broker.await(fetch(ALL, 0).minBytes(ALL)).get(0)))
                         .startsWith(0L)))
                 .isZero();
     }
@@ -221,8 +224,9 @@ class RemoteFetchTest {
         broker.keys.put(ChunkCache.SIZE, "500000");
         tiered(16, 12);
         bucket.slow(REQUEST_MS);
-        broker.timeline.afterEachEvent(() -> assertThat(broker.readers.counters().get(CacheMetric.SIZE_BYTES))
-                .isLessThanOrEqualTo(500_000));
+        broker.timeline.afterEachEvent(
+                () -> assertThat(broker.readers.counters().get(CacheMetric.SIZE_BYTES))
+                        .isLessThanOrEqualTo(500_000));
 
         broker.consume(1, new long[16]);
 
@@ -354,13 +358,15 @@ class RemoteFetchTest {
         broker.roll(0);
         broker.tier(1);
 
-        assertThat(LongStream.range(0, 4).mapToObj(offset -> broker
-                        .await(fetch(ALL, offset).isolationLevel((byte) 1))
-                        .get(0)
-                        .abortedTransactions()
-                        .stream()
-                        .map(each -> each.producerId() + " from " + each.firstOffset())
-                        .toList()))
+        assertThat(LongStream.range(0, 4)
+                        .mapToObj(
+                                offset -> broker
+                                        .await(fetch(ALL, offset).isolationLevel((byte) 1))
+                                        .get(0)
+                                        .abortedTransactions()
+                                        .stream()
+                                        .map(each -> each.producerId() + " from " + each.firstOffset())
+                                        .toList()))
                 .containsExactly(List.of("7 from 0"), List.of("7 from 0"), List.of("7 from 0"), List.of());
     }
 
@@ -413,7 +419,8 @@ class RemoteFetchTest {
     /** Batches 0 to 3, 4 to 7 and 8 to 11 are chunks. Byte 7 ends the offset, 11 the length, and 100 is in the value. */
     @ParameterizedTest
     @CsvSource({
-        "0,7,1", "2,7,1", "2,7,-1", "3,7,1", "4,7,1", "4,7,-1", "7,7,1", "11,7,1", "11,7,-1", "5,11,1", "7,11,1", "5,100,1"
+        "0,7,1", "2,7,1", "2,7,-1", "3,7,1", "4,7,1", "4,7,-1", "7,7,1", "11,7,1", "11,7,-1", "5,11,1", "7,11,1",
+        "5,100,1"
     })
     void aChangedByteStopsAConsumerBeforeItsBatch(int batch, int at, int change) {
         tiered(1, 12);
