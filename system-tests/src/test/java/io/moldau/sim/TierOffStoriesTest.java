@@ -7,6 +7,7 @@ import io.moldau.broker.jobs.JobKind;
 import io.moldau.broker.jobs.JobState;
 import io.moldau.broker.jobs.JobStatus;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.segment.SegmentFiles;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tier.bucket.Bucket;
 import io.moldau.broker.tier.bucket.BucketJson;
@@ -18,9 +19,12 @@ import io.moldau.protocol.api.TopicPartition;
 import io.moldau.sim.bucket.BucketFault;
 import io.moldau.sim.bucket.BucketRequest;
 import io.moldau.sim.bucket.SimObjectStore;
+import io.moldau.sim.client.SimMover;
 import io.moldau.sim.client.SimOperator;
 import io.moldau.sim.client.SimReader;
 import io.moldau.sim.client.SimWriter;
+import io.moldau.sim.disk.SimDisk;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +56,7 @@ class TierOffStoriesTest {
     private void start(long seed, Map<String, String> settings) {
         world = new World(seed);
         bucket = world.bucket();
-        world.addTieredBrokers(3, Map.of("log.segment.bytes", "1024"));
+        world.addTieredBrokers(3, Map.of("log.segment.bytes", "1024", "log.dirs", "/data1,/data2"));
         create(settings);
         writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL);
     }
@@ -205,11 +209,54 @@ class TierOffStoriesTest {
     }
 
     @Test
+    void aReplicaWithOlderSettingsKeepsTheObjects() {
+        start(1, Map.of("local.retention.bytes", "-2"));
+        until(() -> segments().size() > 10, "uploads");
+        writer.finish();
+        world.runFor(1_000);
+        List<String> before = segments();
+        SimNode stale = follower();
+        TopicConfig tiered = log(stale).config();
+        bucket.inject(BucketFault.HELD);
+        set(TopicTiering.ENABLE, "false");
+        untilAll(log -> !TopicTiering.of(log.config()).enabled(), "the settings");
+        TopicConfig current = log(stale).config();
+        stale.broker().partitions().configure(TOPIC, tiered);
+        world.runFor(100);
+        bucket.heal();
+        world.runFor(3_000);
+        assertThat(obstacles(leader()))
+                .containsExactly("broker " + stale.id() + ": it has no confirmed settings that end the tiering");
+        assertThat(segments()).isEqualTo(before);
+        stale.broker().partitions().configure(TOPIC, current);
+        untilReleased(0);
+    }
+
+    @Test
+    void aReplicaMovesToAnotherDiskDuringADownload() {
+        tierAndRest();
+        SimNode node = follower();
+        SimDisk target = node.disk(log(node).dir().name().equals(node.disk(0).name()) ? 1 : 0);
+        bucket.inject(BucketFault.HELD, request -> request.is(BucketRequest.Kind.DOWNLOAD, ".log"));
+        set(TopicTiering.ENABLE, "false");
+        until(() -> bucket.held() == 3, "the downloads");
+        new SimMover(world, node.id()).move(List.of(PARTITION), target.name(), Long.MAX_VALUE);
+        until(() -> log(node).dir().name().equals(target.name()), "the move");
+        bucket.heal();
+        untilReleased(0);
+        LogDirMove.awaitEnd(world);
+        assertThat(node.disks())
+                .flatMap(SimDisk::paths)
+                .noneMatch(path -> path.endsWith(".log" + SegmentFiles.TEMPORARY));
+        readAll();
+    }
+
+    @Test
     void aRecallThatDoesNotFitSaysSoAndTakesNothing() {
         tierAndRest();
         SimNode full = follower();
         long border = log(full).localStartOffset();
-        full.disk().limitSpace(9L << 30);
+        full.disks().forEach(disk -> disk.limitSpace(9L << 30));
         set(TopicTiering.ENABLE, "false");
         world.runFor(2_000);
         assertThat(obstacles(full))
@@ -218,7 +265,7 @@ class TierOffStoriesTest {
                 .matches(".* lacks 102. MiB: 1 MiB have to return, and 10240 MiB stay free");
         assertThat(obstacles(leader())).containsExactly("broker " + full.id() + ": its records have not returned yet");
         assertThat(log(full).localStartOffset()).isEqualTo(border);
-        full.disk().heal();
+        full.disks().forEach(SimDisk::heal);
         untilReleased(0);
     }
 
@@ -364,6 +411,8 @@ class TierOffStoriesTest {
         writer = world.writer(TOPIC, 1, SimWriter.Acks.ALL).unchecked();
         String mark = old + Bucket.DELETED;
         until(() -> bucket.keys(old).equals(List.of(mark)), "only the mark");
+        assertThat(new String(bucket.bytes(mark), StandardCharsets.UTF_8))
+                .matches("\\{\"version\":1,\"clusterId\":\"[^\"]+\"}");
         bucket.put(old + "0/late.log", new byte[1]);
         until(() -> !segments().isEmpty(), "the new topic's uploads");
         writer.finish();

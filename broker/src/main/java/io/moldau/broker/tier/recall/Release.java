@@ -220,9 +220,7 @@ public final class Release implements Duty {
 
     private boolean onReleased() {
         job.succeed("the bucket no longer has the records");
-        dueMs = repeats
-                ? nowMs() + replica.ports().config().get().recheckMs()
-                : NEVER;
+        dueMs = repeats ? nowMs() + replica.ports().config().get().recheckMs() : NEVER;
         repeats = false;
         waits = 0;
         return true;
