@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers read what only the bucket has. Times are those of the simulated clock. */
+@NullUnmarked
 class RemoteFetchTest {
     private static final int ALL = 1 << 20;
     private static final int REQUEST_MS = 30;

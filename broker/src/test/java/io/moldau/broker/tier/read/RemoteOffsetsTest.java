@@ -71,7 +71,7 @@ class RemoteOffsetsTest {
     void aSearchFindsWhatItFindsOnTheDisk(int seed) {
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 60; i++) {
-            long timestamp = 1_000 + random.nextInt(40) + (seed % 2 == 0 ? i : -i);
+            long timestamp = 1_000L + random.nextInt(40) + (seed % 2 == 0 ? i : -i);
             boolean small = random.nextInt(3) == 0;
             for (int partition = 0; partition < 2; partition++) {
                 broker.append(partition, small ? Batches.of(3, timestamp) : Batches.ofSize(30_000, timestamp));
