@@ -125,9 +125,12 @@ public final class Broker {
         parts.add(telemetry);
         parts.add(PluginGraph.of(context));
         parts.add(RestoreGraph.of(context, control, relations, security.acls(), features));
+        TierGraph tier = null;
         if (ports.bucket() != null) {
-            parts.add(new TierGraph(context, ports.bucket(), replication, features));
+            tier = new TierGraph(context, ports.bucket(), replication, features);
+            parts.add(tier);
         }
+        parts.add(new TierWatchGraph(context, tier, replication, control.tiering(), logs.growth()));
 
         List<Coordinators<?>> kinds = offers(parts, Part::coordinators);
         kinds.forEach(kind -> replication.observe(kind::observer));

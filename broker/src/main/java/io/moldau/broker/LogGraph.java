@@ -96,6 +96,10 @@ final class LogGraph implements Part {
         return store;
     }
 
+    DiskGrowth growth() {
+        return growth;
+    }
+
     Witness witness() {
         return witness;
     }

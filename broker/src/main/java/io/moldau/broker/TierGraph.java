@@ -8,7 +8,7 @@ import io.moldau.broker.tier.TierShard;
 import io.moldau.broker.tier.TieredReplica;
 import io.moldau.broker.tier.bucket.ObjectStore;
 import io.moldau.broker.tier.deletion.RemoteDeletions;
-import io.moldau.broker.tier.read.ReadMeter;
+import io.moldau.broker.tier.read.CacheMetric;
 import io.moldau.broker.tier.read.RemoteReaders;
 import io.moldau.broker.tier.recall.Leftovers;
 import io.moldau.broker.tier.recall.Recall;
@@ -18,10 +18,11 @@ import io.moldau.broker.tier.recall.Release;
 import io.moldau.broker.tier.restore.EpochRequests;
 import io.moldau.broker.tier.restore.Resumption;
 import io.moldau.broker.tier.upload.UploadDuties;
-import io.moldau.broker.tier.upload.UploadMeter;
 import io.moldau.broker.tier.upload.UploadTurns;
+import io.moldau.broker.tier.watch.TierMeters;
 import io.moldau.config.Feature;
 import io.moldau.config.RemoteConfig;
+import io.moldau.protocol.metrics.Counters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,7 @@ final class TierGraph implements Part {
     private final RecallTurns recallTurns;
     private final RecallChecks recallChecks;
     private final List<TierShard> shards = new ArrayList<>();
+    private final TierMeters meters = new TierMeters();
 
     TierGraph(BrokerContext broker, ObjectStore store, ReplicationGraph replication, FeatureLevels features) {
         this.broker = broker;
@@ -54,12 +56,12 @@ final class TierGraph implements Part {
                 broker.ports().alarms());
         this.uploads = new UploadDuties(
                 new UploadTurns(broker.loop(), ports.clock(), ports.config()),
-                UploadMeter.NONE,
+                meters,
                 RestoreGraph.topicFiles(broker)::ensure);
         this.readers = new RemoteReaders(
                 ports,
                 broker.ports().readThreads(),
-                ReadMeter.NONE,
+                meters,
                 broker.ports().partitionLoops().size());
         replication.observe(loop -> {
             var readerOf = readers.on(loop);
@@ -74,6 +76,18 @@ final class TierGraph implements Part {
         this.recallChecks = new RecallChecks(broker.dialer(), broker::address, ports.random());
         replication.partitions().shards().forEach(shard -> new Leftovers(shard, ports).start());
         broker.metadata().listen(new RemoteDeletions(broker.ports().store(), broker.loop(), ports)::onImage);
+    }
+
+    List<TierShard> shards() {
+        return shards;
+    }
+
+    TierMeters meters() {
+        return meters;
+    }
+
+    Counters<CacheMetric> cache() {
+        return readers.counters();
     }
 
     private List<Duty> duties(TieredReplica replica) {

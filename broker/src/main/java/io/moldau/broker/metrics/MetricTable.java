@@ -143,7 +143,8 @@ public final class MetricTable {
         sources.add(source);
     }
 
-    void remove(MetricName name) {
+    /** Removes a metric, if there is one of that name. */
+    public void remove(MetricName name) {
         String bean = name.bean();
         ticking.remove(bean);
         byBean.remove(bean);

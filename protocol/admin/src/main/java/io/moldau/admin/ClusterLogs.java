@@ -19,6 +19,7 @@ import io.moldau.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import io.moldau.protocol.message.DescribeRetentionRequest;
 import io.moldau.protocol.message.DescribeRetentionRequest.RetentionTopic;
 import io.moldau.protocol.message.DescribeRetentionResponse;
+import io.moldau.protocol.message.DescribeRetentionResponse.RetentionPartitionResult;
 import io.moldau.protocol.message.DescribeRetentionResponse.RetentionSegment;
 import io.moldau.protocol.message.FetchRequest;
 import io.moldau.protocol.message.FetchRequest.FetchPartition;
@@ -37,9 +38,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,29 +188,56 @@ final class ClusterLogs implements LogAdmin {
     @Override
     public CompletableFuture<Map<TopicPartition, List<SegmentDescription>>> segments(
             Collection<TopicPartition> partitions) {
-        return leaders.send(Set.copyOf(partitions), this::segments);
+        return retention(
+                partitions,
+                false,
+                each -> Optional.of(
+                        each.segments().stream().map(ClusterLogs::description).toList()));
     }
 
-    private CompletableFuture<Map<TopicPartition, List<SegmentDescription>>> segments(
-            int leader, Set<TopicPartition> partitions) {
-        Map<String, List<Integer>> topics = TopicPartition.byTopic(partitions, TopicPartition::partition);
-        DescribeRetentionRequest request = new DescribeRetentionRequest(topics.entrySet().stream()
-                .map(topic -> new RetentionTopic(topic.getKey(), topic.getValue()))
-                .toList());
-        return router.sendToBroker(
-                leader, request, request.apiKey().highestVersion(), DescribeRetentionResponse.class, answer -> {
-                    Map<TopicPartition, List<SegmentDescription>> found = new TreeMap<>();
-                    answer.topics()
-                            .forEach(topic -> topic.partitions().forEach(each -> {
-                                ResponseErrors.check(each.errorCode(), each.errorMessage());
-                                found.put(
-                                        new TopicPartition(topic.name(), each.partition()),
-                                        each.segments().stream()
-                                                .map(ClusterLogs::description)
-                                                .toList());
-                            }));
-                    return found;
-                });
+    @Override
+    public CompletableFuture<Map<TopicPartition, TierDescription>> tiers(Collection<TopicPartition> partitions) {
+        return retention(
+                partitions,
+                true,
+                each -> each.tiers().stream()
+                        .findFirst()
+                        .map(tiers -> new TierDescription(
+                                tiers.state(),
+                                tiers.logStartOffset(),
+                                tiers.localStartOffset(),
+                                tiers.uploadedEnd(),
+                                tiers.localBytes(),
+                                tiers.remoteBytes(),
+                                tiers.remoteSegments(),
+                                tiers.lagBytes(),
+                                tiers.failure())));
+    }
+
+    private <T> CompletableFuture<Map<TopicPartition, T>> retention(
+            Collection<TopicPartition> partitions,
+            boolean tiersOnly,
+            Function<RetentionPartitionResult, Optional<T>> read) {
+        return leaders.send(Set.copyOf(partitions), (leader, led) -> {
+            Map<String, List<Integer>> topics = TopicPartition.byTopic(led, TopicPartition::partition);
+            DescribeRetentionRequest request = new DescribeRetentionRequest(
+                    topics.entrySet().stream()
+                            .map(topic -> new RetentionTopic(topic.getKey(), topic.getValue()))
+                            .toList(),
+                    tiersOnly);
+            return router.sendToBroker(
+                    leader, request, request.apiKey().highestVersion(), DescribeRetentionResponse.class, answer -> {
+                        Map<TopicPartition, T> found = new TreeMap<>();
+                        answer.topics()
+                                .forEach(topic -> topic.partitions().forEach(each -> {
+                                    ResponseErrors.check(each.errorCode(), each.errorMessage());
+                                    read.apply(each)
+                                            .ifPresent(value -> found.put(
+                                                    new TopicPartition(topic.name(), each.partition()), value));
+                                }));
+                        return found;
+                    });
+        });
     }
 
     private static SegmentDescription description(RetentionSegment segment) {
@@ -219,7 +249,11 @@ final class ClusterLogs implements LogAdmin {
                 segment.ageStartMs(),
                 segment.reason(),
                 segment.dueMs(),
-                segment.bytesUntilDue());
+                segment.bytesUntilDue(),
+                segment.localReason().isEmpty()
+                        ? null
+                        : new SegmentDescription.Local(
+                                segment.localReason(), segment.localDueMs(), segment.localBytesUntilDue()));
     }
 
     @Override

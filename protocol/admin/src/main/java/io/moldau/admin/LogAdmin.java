@@ -94,4 +94,9 @@ public interface LogAdmin {
 
     /** The log directories of all live brokers that answer, with the replicas in them; sorted by broker, then path. */
     CompletableFuture<PartialResult<List<LogDirDescription>>> directories();
+
+    /** The tiers of those of these partitions that are tiered, from their leaders. No broker asks its bucket for this. */
+    default CompletableFuture<Map<TopicPartition, TierDescription>> tiers(Collection<TopicPartition> partitions) {
+        return CompletableFuture.completedFuture(Map.of());
+    }
 }

@@ -1,5 +1,7 @@
 package io.moldau.admin;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A segment of a partition's log, and its retention status.
  *
@@ -10,6 +12,7 @@ package io.moldau.admin;
  * @param dueMs when time-based retention may delete it; -1 if age does not matter
  * @param bytesUntilDue how much the log has to grow until size-based retention may delete it; -1 if size does not
  *     matter
+ * @param local why it is on the disk or not; null unless its topic is tiered
  */
 public record SegmentDescription(
         long baseOffset,
@@ -19,4 +22,29 @@ public record SegmentDescription(
         long ageStartMs,
         String reason,
         long dueMs,
-        long bytesUntilDue) {}
+        long bytesUntilDue,
+        @Nullable Local local) {
+
+    /**
+     * What local retention does with a segment of a tiered topic.
+     *
+     * @param reason as the broker names it: {@code REMOTE_ONLY}, {@code ACTIVE}, {@code NOT_STABLE}, {@code NOT_UPLOADED},
+     *     {@code UPLOADS_PAUSED}, {@code WITHIN_LIMITS} or {@code DUE}
+     * @param dueMs when its age lets it leave the disk; -1 if age does not matter
+     * @param bytesUntilDue how much the log has to grow until its size lets it leave; -1 if size does not matter
+     */
+    public record Local(String reason, long dueMs, long bytesUntilDue) {}
+
+    /** A segment of a topic that is not tiered. */
+    public SegmentDescription(
+            long baseOffset,
+            long endOffset,
+            int bytes,
+            long newestMs,
+            long ageStartMs,
+            String reason,
+            long dueMs,
+            long bytesUntilDue) {
+        this(baseOffset, endOffset, bytes, newestMs, ageStartMs, reason, dueMs, bytesUntilDue, null);
+    }
+}

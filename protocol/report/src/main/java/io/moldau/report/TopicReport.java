@@ -4,7 +4,11 @@ import io.moldau.admin.Admin;
 import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
+import io.moldau.admin.TierDescription;
 import io.moldau.admin.TopicDescription;
+import io.moldau.admin.UnreachableException;
+import io.moldau.config.TopicTiering;
+import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.relations.PartitionRow;
 import io.moldau.protocol.relations.TopicRow;
@@ -12,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +24,17 @@ import org.jspecify.annotations.Nullable;
  * A topic, its partitions and its configuration.
  *
  * @param config null for a key without a value
+ * @param tiers of the partitions that are tiered, as far as their leaders have answered
  */
-public record TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
+public record TopicReport(
+        TopicDescription topic, Map<String, @Nullable String> config, Map<TopicPartition, TierDescription> tiers) {
     static final int DEFAULT_MIN_IN_SYNC = 1;
     private static final int NO_LEADER = -1;
+
+    /** A topic that is not tiered. */
+    public TopicReport(TopicDescription topic, Map<String, @Nullable String> config) {
+        this(topic, config, Map.of());
+    }
 
     /**
      * Asks for the current state.
@@ -32,6 +44,7 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
      */
     public static TopicReport of(Admin admin, String name, boolean allConfig) {
         return of(
+                admin,
                 TopicFinder.find(admin, name),
                 Futures.await(admin.configs().describe(ConfigResource.topic(name))),
                 allConfig);
@@ -47,21 +60,70 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
         Optional<List<ConfigValue>> values =
                 Futures.await(Futures.ifPermitted(admin.configs().describe(ConfigResource.topic(name))));
         Map<String, @Nullable Object> document =
-                of(topic, values.orElse(List.of()), false).document();
+                of(admin, topic, values.orElse(List.of()), false).document();
         if (values.isEmpty()) {
             document.put("config", null);
         }
         return document;
     }
 
-    private static TopicReport of(TopicDescription topic, List<ConfigValue> values, boolean allConfig) {
+    private static TopicReport of(Admin admin, TopicDescription topic, List<ConfigValue> values, boolean allConfig) {
         Map<String, @Nullable String> config = new LinkedHashMap<>();
         for (ConfigValue value : values) {
             if (allConfig || value.isSetByTopic()) {
                 config.put(value.name(), value.value());
             }
         }
-        return new TopicReport(topic, config);
+        boolean mayBeTiered = values.stream()
+                .anyMatch(value -> value.isSetByTopic() && value.name().equals(TopicTiering.ENABLE));
+        return new TopicReport(topic, config, mayBeTiered ? tiersOf(admin, topic) : Map.of());
+    }
+
+    private static Map<TopicPartition, TierDescription> tiersOf(Admin admin, TopicDescription topic) {
+        List<TopicPartition> led = topic.partitions().stream()
+                .filter(each -> !each.isOffline())
+                .map(each -> new TopicPartition(topic.name(), each.partition()))
+                .toList();
+        try {
+            return new TreeMap<>(Futures.await(admin.logs().tiers(led)));
+        } catch (ApiException | UnreachableException e) {
+            return Map.of(); // the partitions matter most when a leader is in trouble, or is Kafka
+        }
+    }
+
+    /** One row for each tiered partition; as text, sizes have units. */
+    public Listing tierListing(Format format) {
+        Listing listing = new Listing(
+                "partition",
+                "state",
+                "start",
+                "local_start",
+                "uploaded_end",
+                "local_bytes",
+                "remote_bytes",
+                "remote_segments",
+                "lag_bytes",
+                "failure");
+        tiers.forEach((partition, each) -> listing.row(
+                partition.partition(),
+                each.state(),
+                each.startOffset(),
+                each.localStartOffset(),
+                known(each.uploadedEnd()),
+                size(each.localBytes(), format),
+                size(each.remoteBytes(), format),
+                known(each.remoteSegments()),
+                size(each.lagBytes(), format),
+                each.failure()));
+        return listing;
+    }
+
+    private static @Nullable Long known(long number) {
+        return number < 0 ? null : number;
+    }
+
+    private static @Nullable Object size(long bytes, Format format) {
+        return bytes >= 0 && format == Format.TEXT ? Quantity.bytes(bytes) : known(bytes);
     }
 
     /** One row for each topic. */
@@ -133,6 +195,9 @@ public record TopicReport(TopicDescription topic, Map<String, @Nullable String> 
         document.put("replication_factor", topic.replicationFactor());
         document.put("config", config);
         document.put("partitions", partitions(Format.JSON).maps());
+        if (!tiers.isEmpty()) {
+            document.put("tiers", tierListing(Format.JSON).maps());
+        }
         return document;
     }
 }

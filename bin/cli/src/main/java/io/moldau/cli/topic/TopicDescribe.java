@@ -60,5 +60,9 @@ public final class TopicDescribe extends AdminCommand {
                             .collect(Collectors.joining(" ")));
         }
         report.partitions(Format.TEXT).print(Format.TEXT, out);
+        if (!report.tiers().isEmpty()) {
+            out.println();
+            report.tierListing(Format.TEXT).print(Format.TEXT, out);
+        }
     }
 }

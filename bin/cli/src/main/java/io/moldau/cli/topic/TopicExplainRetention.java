@@ -5,6 +5,7 @@ import io.moldau.admin.ConfigResource;
 import io.moldau.admin.ConfigValue;
 import io.moldau.admin.Futures;
 import io.moldau.admin.SegmentDescription;
+import io.moldau.admin.SegmentDescription.Local;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ClusterOptions.AdminFactory;
 import io.moldau.cli.common.Console;
@@ -21,7 +22,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,12 +35,15 @@ import picocli.CommandLine.Parameters;
         description = {
             "Says for each segment of a topic why it is still on disk, and when it goes.",
             "Retention deletes whole segments, the oldest first, every",
-            "log.retention.check.interval.ms; the files go file.delete.delay.ms later."
+            "log.retention.check.interval.ms; the files go file.delete.delay.ms later.",
+            "Of a tiered topic it lists the bucket's segments as well, and says when the others leave the disk."
         })
 public final class TopicExplainRetention extends AdminCommand {
 
     /** The retention settings, in the order in which the heading prints them. */
     private static final List<String> LIMITS = List.of("cleanup.policy", "retention.ms", "retention.bytes");
+
+    private static final List<String> LOCAL_LIMITS = List.of("local.retention.ms", "local.retention.bytes");
 
     @Parameters(paramLabel = "<topic[:n,n]>", description = "All partitions of a topic, or some")
     private String name = "";
@@ -54,6 +60,7 @@ public final class TopicExplainRetention extends AdminCommand {
     protected void run(Admin admin, Console console) {
         PartitionChoice choice = PartitionChoice.parse(name);
         Map<TopicPartition, List<SegmentDescription>> partitions = segments(admin, choice.find(admin));
+        boolean isTiered = partitions.values().stream().flatMap(List::stream).anyMatch(each -> each.local() != null);
         Listing listing = format.format() == Format.JSON
                 ? new Listing(
                         "partition",
@@ -90,9 +97,39 @@ public final class TopicExplainRetention extends AdminCommand {
             }
         });
         if (format.format() == Format.TEXT) {
-            console.out().println("Topic " + choice.topic() + limits(admin, choice.topic()));
+            console.out().println("Topic " + choice.topic() + limits(admin, choice.topic(), isTiered));
         }
-        listing.print(format.format(), console.out());
+        List<SegmentDescription> rows =
+                partitions.values().stream().flatMap(List::stream).toList();
+        (isTiered ? withLocal(listing, rows) : listing).print(format.format(), console.out());
+    }
+
+    private Listing withLocal(Listing listing, List<SegmentDescription> rows) {
+        List<Local> locals = rows.stream()
+                .map(row -> Objects.requireNonNullElse(row.local(), new Local("RETURNED", -1, -1)))
+                .toList();
+        Listing facts = format.format() != Format.JSON
+                ? listing
+                : listing.with("local_reason", locals, Local::reason)
+                        .with("local_due_ms", locals, local -> orNull(local.dueMs()))
+                        .with("local_bytes_until_due", locals, local -> orNull(local.bytesUntilDue()));
+        return facts.with("on_disk", locals, TopicExplainRetention::explainLocal);
+    }
+
+    private static String explainLocal(Local local) {
+        String until = until(local.dueMs(), local.bytesUntilDue());
+        return switch (local.reason()) {
+            case "REMOTE_ONLY" -> "no: only in the bucket";
+            case "ACTIVE" -> "yes: the active segment is not uploaded before it is sealed";
+            case "NOT_STABLE" -> "yes: its upload waits for a replica or an open transaction";
+            case "NOT_UPLOADED" -> "yes: it waits for its upload";
+            case "UPLOADS_PAUSED" -> "yes: remote.log.copy.disable pauses the uploads";
+            case "WITHIN_LIMITS" ->
+                "uploaded, and stays" + (until.isEmpty() ? ": the topic has no local limits" : until);
+            case "DUE" -> "uploaded, and leaves with the next pass";
+            case "RETURNED" -> "yes: the topic is no longer tiered";
+            default -> local.reason();
+        };
     }
 
     private static Map<TopicPartition, List<SegmentDescription>> segments(
@@ -110,11 +147,13 @@ public final class TopicExplainRetention extends AdminCommand {
         }
     }
 
-    private static String limits(Admin admin, String topic) {
+    private static String limits(Admin admin, String topic, boolean isTiered) {
+        List<String> keys =
+                isTiered ? Stream.concat(LIMITS.stream(), LOCAL_LIMITS.stream()).toList() : LIMITS;
         StringBuilder limits = new StringBuilder();
         Map<ConfigResource, List<ConfigValue>> values =
-                Futures.await(admin.configs().describe(List.of(ConfigResource.topic(topic)), Set.copyOf(LIMITS)));
-        for (String key : LIMITS) {
+                Futures.await(admin.configs().describe(List.of(ConfigResource.topic(topic)), Set.copyOf(keys)));
+        for (String key : keys) {
             for (ConfigValue value : values.getOrDefault(ConfigResource.topic(topic), List.of())) {
                 if (value.name().equals(key) && value.value() != null) {
                     String readable = Quantity.ofSetting(key, value.value());
@@ -144,15 +183,18 @@ public final class TopicExplainRetention extends AdminCommand {
             case "WITHIN_LIMITS" -> "kept" + until(segment) + futureTimestamp(segment);
             case "NO_LIMITS" -> "kept: the topic has no limits, or its cleanup.policy does not delete";
             case "EMPTY" -> "kept: it is the active segment, and empty";
+            case "BUCKET_UNREAD" -> "unknown: the leader cannot read the bucket";
             default -> segment.reason();
         };
     }
 
     private static String until(SegmentDescription segment) {
-        String age = segment.dueMs() < 0 ? "" : " until " + time(segment.dueMs());
-        String size = segment.bytesUntilDue() < 0
-                ? ""
-                : " until the partition has grown by " + Quantity.bytes(segment.bytesUntilDue());
+        return until(segment.dueMs(), segment.bytesUntilDue());
+    }
+
+    private static String until(long dueMs, long bytesUntilDue) {
+        String age = dueMs < 0 ? "" : " until " + time(dueMs);
+        String size = bytesUntilDue < 0 ? "" : " until the partition has grown by " + Quantity.bytes(bytesUntilDue);
         return age + (age.isEmpty() || size.isEmpty() ? "" : ", or") + size;
     }
 

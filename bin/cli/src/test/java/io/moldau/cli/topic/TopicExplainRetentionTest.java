@@ -3,6 +3,7 @@ package io.moldau.cli.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.admin.SegmentDescription;
+import io.moldau.admin.SegmentDescription.Local;
 import io.moldau.cli.FakeAdmin;
 import io.moldau.cli.FakeConsole;
 import io.moldau.protocol.api.TopicPartition;
@@ -36,6 +37,22 @@ class TopicExplainRetentionTest {
                         0          5..9     100 bytes  2031-01-01T00:00:00Z  kept until 2026-11-08T10:00:00Z, or until the partition has grown by 1 KiB; its newest timestamp lies in the future, so its age counts from the last append at 2026-11-01T10:00:00Z
                         0          9..9     0 bytes    -                     kept: it is the active segment, and empty
                         """);
+    }
+
+    @Test
+    void aTieredTopicSaysWhatIsOnDiskAndWhy() {
+        segments(
+                new SegmentDescription(0, 5, 9, 7, 7, "NO_LIMITS", -1, -1, new Local("REMOTE_ONLY", -1, -1)),
+                new SegmentDescription(5, 7, 9, 7, 7, "NO_LIMITS", -1, -1, new Local("WITHIN_LIMITS", DUE_MS, -1)),
+                new SegmentDescription(7, 9, 9, 7, 7, "NO_LIMITS", -1, -1, new Local("NOT_UPLOADED", DUE_MS, -1)));
+
+        assertThat(run("orders")).isZero();
+        assertThat(console.out())
+                .containsSubsequence(
+                        "ON-DISK\n",
+                        "no: only in the bucket\n",
+                        "uploaded, and stays until 2026-11-08T10:00:00Z\n",
+                        "yes: it waits for its upload\n");
     }
 
     @Test

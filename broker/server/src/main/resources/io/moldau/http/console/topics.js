@@ -80,6 +80,17 @@ const Replicas = ({ row }) => row.replicas.map(broker => h(Badge, {
   key: broker, kind: row.in_sync.includes(broker) ? 'good' : 'bad'
 }, broker, row.in_sync.includes(broker) ? '' : ' not in sync'))
 
+const TIERS = [
+  text('Partition', 'partition'),
+  text('State', 'state'),
+  number('First offset on disk', 'local_start'),
+  number('Uploaded up to', 'uploaded_end'),
+  number('On disk', 'local_bytes', bytes),
+  number('In the bucket', 'remote_bytes', bytes),
+  number('To upload', 'lag_bytes', bytes),
+  text('Failure', 'failure')
+]
+
 const partitions = topic => [
   h(Missing, { brokers: topic.missing }),
   h(Tiles, { tiles: [
@@ -99,7 +110,8 @@ const partitions = topic => [
       number('First offset', 'start'),
       number('Next offset', 'end')
     ]
-  })
+  }),
+  topic.tiers && h(Table, { caption: 'Tiers', rows: topic.tiers, columns: TIERS })
 ]
 
 const unread = h(Notice, { title: 'No group reads this topic' }, 'A group is listed here from its first commit on.')

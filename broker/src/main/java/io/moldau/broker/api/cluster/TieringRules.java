@@ -49,6 +49,11 @@ public final class TieringRules {
                                         "the feature " + name + " is at level 0; run moldau feature raise " + name)));
     }
 
+    /** What keeps tiered storage out of force, with the remedy; empty if it is in force. */
+    public Optional<String> whyNotInForce() {
+        return whyNotInForce.get();
+    }
+
     /** Why a topic cannot be created with these overrides. */
     Optional<String> problemOfNew(String topic, Map<String, String> overrides, MetadataImage cluster) {
         return bucket != null && topic.equals(RemoteConfig.KAFKA_METADATA_TOPIC)

@@ -2,11 +2,14 @@ package io.moldau.broker.api.records;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.records.PartitionCalls.Call;
+import io.moldau.broker.log.Log;
 import io.moldau.broker.log.SegmentRetention;
 import io.moldau.broker.network.Request;
+import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Partitions;
 import io.moldau.broker.security.acl.Access;
 import io.moldau.broker.security.acl.Permission;
+import io.moldau.broker.tier.watch.TierRetention;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ApiKey;
 import io.moldau.protocol.api.TopicPartition;
@@ -14,7 +17,6 @@ import io.moldau.protocol.message.DescribeRetentionRequest;
 import io.moldau.protocol.message.DescribeRetentionRequest.RetentionTopic;
 import io.moldau.protocol.message.DescribeRetentionResponse;
 import io.moldau.protocol.message.DescribeRetentionResponse.RetentionPartitionResult;
-import io.moldau.protocol.message.DescribeRetentionResponse.RetentionSegment;
 import io.moldau.protocol.message.DescribeRetentionResponse.RetentionTopicResult;
 import io.moldau.protocol.runtime.Clock;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Answers DescribeRetention: why each segment of a partition is still on disk, and when retention will delete it. Any
+ * Answers DescribeRetention: why each segment of a partition is still on disk or in the bucket, and when it goes. Any
  * replica can answer. An API of Moldau's own, for its command line. Stateless.
  */
 public final class DescribeRetentionHandler implements ApiHandler<DescribeRetentionRequest> {
@@ -47,34 +49,50 @@ public final class DescribeRetentionHandler implements ApiHandler<DescribeRetent
 
     @Override
     public void handle(Request request, DescribeRetentionRequest body) {
-        List<Call<Integer>> calls = new ArrayList<>();
+        List<Call<Asked>> calls = new ArrayList<>();
         for (RetentionTopic topic : body.topics()) {
             for (int partition : topic.partitions()) {
-                calls.add(new Call<>(new TopicPartition(topic.name(), partition), partition));
+                calls.add(new Call<>(new TopicPartition(topic.name(), partition), new Asked(partition)));
             }
         }
         Set<String> denied = request.access().denied(Permission.DESCRIBE_TOPIC, body.topics(), RetentionTopic::name);
-        new PartitionCalls<Integer, RetentionPartitionResult>(
+        new PartitionCalls<Asked, RetentionPartitionResult>(
                         denied,
-                        (partition, number) -> result(number, partition.log().segmentRetention(clock.wallMs())),
-                        DescribeRetentionHandler::failure)
-                .runOneByOne(partitions, request, calls, results -> request.respond(response(body, results)));
+                        (partition, asked) -> result(partition.log(), asked, body.tiersOnly()),
+                        (asked, error) -> failure(asked.partition, error))
+                .runOneByOne(
+                        partitions,
+                        request,
+                        calls,
+                        (shard, call, ready) -> {
+                            Partition partition = body.tiersOnly() ? null : shard.find(call.partition());
+                            if (partition == null) {
+                                ready.run();
+                            } else {
+                                TierRetention.readRemote(partition.log(), clock.wallMs(), remote -> {
+                                    call.input().remote = remote;
+                                    ready.run();
+                                });
+                            }
+                        },
+                        results -> request.respond(response(body, results)));
     }
 
-    private static RetentionPartitionResult result(int partition, List<SegmentRetention> segments) {
+    /** A partition of the request, with what the bucket has said about it. On the partition's loop. */
+    private static final class Asked {
+        final int partition;
+        List<SegmentRetention> remote = List.of();
+
+        Asked(int partition) {
+            this.partition = partition;
+        }
+    }
+
+    private RetentionPartitionResult result(Log log, Asked asked, boolean tiersOnly) {
         return RetentionPartitionResult.builder()
-                .partition(partition)
-                .segments(segments.stream()
-                        .map(segment -> new RetentionSegment(
-                                segment.baseOffset(),
-                                segment.endOffset(),
-                                segment.sizeInBytes(),
-                                segment.maxTimestampMs(),
-                                segment.ageStartMs(),
-                                segment.reason().name(),
-                                segment.dueMs(),
-                                segment.bytesUntilDue()))
-                        .toList())
+                .partition(asked.partition)
+                .tiers(TierRetention.tiers(log))
+                .segments(tiersOnly ? List.of() : TierRetention.explain(log, asked.remote, clock.wallMs()))
                 .build();
     }
 

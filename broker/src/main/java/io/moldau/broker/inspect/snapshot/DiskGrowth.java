@@ -27,6 +27,7 @@ public final class DiskGrowth {
     private final Clock clock;
     private final Map<String, Deque<Sample>> samples = new HashMap<>();
     private final Map<String, Long> rates = new ConcurrentHashMap<>();
+    private final Map<String, Long> freeBytes = new ConcurrentHashMap<>();
 
     public DiskGrowth(List<Disk> disks, Clock clock) {
         this.disks = disks;
@@ -48,6 +49,7 @@ public final class DiskGrowth {
     private void add(String logDir, Sample latest) {
         Deque<Sample> window = samples.computeIfAbsent(logDir, name -> new ArrayDeque<>());
         window.add(latest);
+        freeBytes.put(logDir, latest.freeBytes());
         while (latest.atMs() - window.getFirst().atMs() > WINDOW_MS) {
             window.removeFirst();
         }
@@ -65,5 +67,11 @@ public final class DiskGrowth {
     @Nullable
     Long bytesPerSecond(String logDir) {
         return rates.get(logDir);
+    }
+
+    /** How long the free space lasts at the present loss; {@link Long#MAX_VALUE} if none is measured. */
+    public long msUntilFull(String logDir) {
+        long rate = rates.getOrDefault(logDir, 0L);
+        return rate <= 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(freeBytes.getOrDefault(logDir, 0L) / rate);
     }
 }

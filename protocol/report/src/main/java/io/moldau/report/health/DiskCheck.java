@@ -5,6 +5,7 @@ import static io.moldau.report.health.Severity.RISK;
 
 import io.moldau.admin.LogDirDescription;
 import io.moldau.admin.LogDirDescription.ReplicaLog;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.report.Untrusted;
 import java.util.List;
@@ -125,10 +126,18 @@ enum DiskCheck implements Check {
         if (!settings.ofTopic(topic, "cleanup.policy", "delete").contains("delete")) {
             return 0;
         }
-        long maxMs = settings.ofTopic(topic, "retention.ms", -1);
-        long maxBytes = settings.ofTopic(topic, "retention.bytes", -1);
+        long maxMs = limitOnDisk(settings, topic, "retention.ms");
+        long maxBytes = limitOnDisk(settings, topic, "retention.bytes");
         double byAge = maxMs < 0 ? Double.MAX_VALUE : (double) bytesPerHour * maxMs / MS_PER_HOUR;
         double bySize = maxBytes < 0 ? Double.MAX_VALUE : maxBytes;
         return Math.min(byAge, bySize) + settings.ofTopic(topic, "segment.bytes", 0);
+    }
+
+    /** A topic that uploads keeps only its local part. */
+    private static long limitOnDisk(ClusterSettings settings, String topic, String key) {
+        boolean uploads = Boolean.parseBoolean(settings.ofTopic(topic, TopicTiering.ENABLE, "false"))
+                && !Boolean.parseBoolean(settings.ofTopic(topic, TopicTiering.COPY_DISABLE, "false"));
+        long local = uploads ? settings.ofTopic(topic, "local." + key, -1) : -1;
+        return local >= 0 ? local : settings.ofTopic(topic, key, -1);
     }
 }

@@ -12,10 +12,12 @@ import io.moldau.admin.PartialResult;
 import io.moldau.admin.PartitionAdmin.Reassignment;
 import io.moldau.admin.Probe;
 import io.moldau.admin.Probe.Answered;
+import io.moldau.admin.TierDescription;
 import io.moldau.admin.TopicDescription;
 import io.moldau.admin.TopicDescription.PartitionDescription;
 import io.moldau.admin.UnreachableException;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.TopicPartition;
@@ -64,6 +66,10 @@ public final class FactCollector {
             "retention.ms",
             "retention.bytes",
             "segment.bytes",
+            TopicTiering.ENABLE,
+            TopicTiering.COPY_DISABLE,
+            "local.retention.ms",
+            "local.retention.bytes",
             TopicConfig.UNCONFIRMED,
             ClusterSettings.LEADER_THROTTLE,
             ClusterSettings.FOLLOWER_THROTTLE);
@@ -228,6 +234,13 @@ public final class FactCollector {
                         "the settings of broker " + id,
                         admin.configs().describe(ConfigResource.broker(id)),
                         List.<ConfigValue>of()))));
+        // A search by time would wait for a failing bucket, and its alarm has the forecast.
+        boolean lacksBucket = now.probes().keySet().stream()
+                .flatMap(broker -> now.alarms(broker).stream())
+                .anyMatch(alarm -> alarm.name().startsWith("bucket-"));
+        List<TopicPartition> searchable = led.stream()
+                .filter(name -> !lacksBucket || !isTiered(name, now))
+                .toList();
         return new Facts(
                 now.now(),
                 now.cluster(),
@@ -238,10 +251,10 @@ public final class FactCollector {
                 new ClusterSettings(now.settings().topics(), brokers),
                 now.quorum(),
                 remote,
-                bytesPerHour(led, now.directories(), nowMs - RATE_HOURS * HOUR_MS),
+                bytesPerHour(searchable, now, nowMs - RATE_HOURS * HOUR_MS),
                 List.copyOf(awaitOr(
                                 "records with timestamps in the future",
-                                admin.logs().offsetsAt(led, nowMs + HOUR_MS),
+                                admin.logs().offsetsAt(searchable, nowMs + HOUR_MS),
                                 Map.<TopicPartition, Long>of())
                         .keySet()),
                 idleGroups(reachableBrokers, name -> !partitions.containsKey(name) || led.contains(name), now.now()),
@@ -249,22 +262,34 @@ public final class FactCollector {
                 null);
     }
 
+    private static boolean isTiered(TopicPartition name, Facts facts) {
+        return Boolean.parseBoolean(facts.settings().ofTopic(name.topic(), TopicTiering.ENABLE, "false"));
+    }
+
     /** Estimates each log's growth from the number of records since {@code sinceMs} and their average size. */
-    private Map<TopicPartition, Long> bytesPerHour(
-            List<TopicPartition> led, List<LogDirDescription> directories, long sinceMs) {
+    private Map<TopicPartition, Long> bytesPerHour(List<TopicPartition> led, Facts facts, long sinceMs) {
         Map<TopicPartition, Long> recent =
                 awaitOr("how fast logs grow", admin.logs().offsetsAt(led, sinceMs), Map.of());
         Map<TopicPartition, Long> ends = awaitOr(
                 "the ends of the logs", admin.logs().ends(recent.keySet()).thenApply(PartialResult::all), Map.of());
         Map<TopicPartition, Long> starts = awaitOr(
                 "the starts of the logs", admin.logs().starts(recent.keySet()).thenApply(PartialResult::all), Map.of());
+        List<TopicPartition> tiered =
+                recent.keySet().stream().filter(name -> isTiered(name, facts)).toList();
+        Map<TopicPartition, TierDescription> tiers = tiered.isEmpty()
+                ? Map.of()
+                : awaitOr("the tiers of the logs", admin.logs().tiers(tiered), Map.of());
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        directories.forEach(directory ->
-                directory.replicas().forEach((name, replica) -> sizes.merge(name, replica.bytes(), Math::max)));
+        facts.directories()
+                .forEach(directory ->
+                        directory.replicas().forEach((name, replica) -> sizes.merge(name, replica.bytes(), Math::max)));
         Map<TopicPartition, Long> rates = new HashMap<>();
         recent.forEach((name, first) -> {
             long end = ends.getOrDefault(name, first);
-            long records = Math.max(1, end - starts.getOrDefault(name, first));
+            // The size is that of the local records.
+            TierDescription tier = tiers.get(name);
+            long records =
+                    Math.max(1, end - (tier == null ? starts.getOrDefault(name, first) : tier.localStartOffset()));
             rates.put(name, (long) ((double) sizes.getOrDefault(name, 0L) / records * (end - first) / RATE_HOURS));
         });
         return rates;
