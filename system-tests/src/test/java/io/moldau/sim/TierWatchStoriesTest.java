@@ -123,7 +123,7 @@ class TierWatchStoriesTest {
     @Test
     void aClusterThatKafkaHasTieredIsRefused() {
         restartWithoutBucket();
-        world.operator().createTopic(RemoteConfig.KAFKA_METADATA_TOPIC, 1, 1, Map.of());
+        world.operator().createTopic(RemoteConfig.KAFKA_METADATA_TOPIC, 1, 1, Map.of("retention.ms", "-1"));
         world.runUntil(() -> world.operator().isDone(), LIMIT_MS, "Kafka's topic exists");
 
         world.broker(1).kill();
