@@ -19,7 +19,7 @@ public final class TierRelations {
                 .bool("leads", "Whether it is the leader, which alone uploads", TierStatus::isLeader)
                 .text(
                         "state",
-                        "tiered, paused, returning or off",
+                        "tiered, paused or returning; off only while work on the bucket still fails",
                         row -> row.state().word())
                 .integer("log_start_offset", "The first offset in either tier", TierStatus::logStartOffset)
                 .integer("local_start_offset", "The first offset on its disk", TierStatus::localStartOffset)
