@@ -7,7 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.moldau.broker.tier.bucket.Bucket;
+import io.moldau.broker.tier.bucket.BucketJson;
+import io.moldau.broker.tier.bucket.TopicFile;
 import io.moldau.cli.AllCommands.Output;
+import io.moldau.config.RemoteConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.migration.StoreKind;
 import io.moldau.http.AllRoutes;
 import io.moldau.process.BrokerKind;
@@ -16,7 +21,9 @@ import io.moldau.process.Cluster;
 import io.moldau.process.DirectConnection;
 import io.moldau.process.Limits;
 import io.moldau.process.Ports;
+import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,6 +36,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -80,6 +89,22 @@ class ReleasedJsonIT {
                 .with("group.consumer.session.timeout.ms", Integer.toString(Limits.HANG_MS))
                 .with("transaction.partition.verification.enable", "false");
         Orders.leaveStray(first);
+        leaveBucket(first);
+    }
+
+    /** A bucket with the topic of another cluster. */
+    private static void leaveBucket(BrokerProcess first) {
+        Path bucket = first.directory().resolve("bucket");
+        var id = new Uuid(1, 2);
+        SortedMap<String, String> settings = new TreeMap<>(Map.of(TopicTiering.ENABLE, "true"));
+        var topic = new TopicFile(TopicFile.VERSION, "lost", id.toString(), "other", 1, 1, settings, new TreeMap<>());
+        try {
+            Path directory = Files.createDirectories(bucket.resolve(Bucket.directoryOf(topic.name(), id)));
+            Files.write(directory.resolve(TopicFile.NAME), BucketJson.write(topic));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        first.with(RemoteConfig.ENABLE, "true").with(RemoteConfig.URL, bucket.toUri().toString());
     }
 
     @AfterEach
@@ -144,6 +169,9 @@ class ReleasedJsonIT {
         for (JsonNode job : MAPPER.readTree(jobs)) {
             command("job show", job.path("job_id").asText());
         }
+        command("remote list");
+        fields.add("remote list --partitions", operator.json(ROW, "remote list", "--partitions"));
+        commandUntil("restorable", "remote restore", "lost", "--take-over", "--dry-run");
         command("cluster status");
         commandUntil("remedy", "doctor");
         String file = broker.directory().resolve("server.properties").toString();
