@@ -20,12 +20,14 @@ public final class Steps {
         for (int from = 0; from < items.size(); from += AT_ONCE) {
             List<T> some = items.subList(from, Math.min(items.size(), from + AT_ONCE));
             last = last.thenCompose(before -> {
-                List<CompletableFuture<R>> running = some.stream().map(step).toList();
-                return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
-                        .thenRun(() -> running.forEach(each -> results.add(each.join())));
+                CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+                for (T item : some) {
+                    all = all.thenCombine(step.apply(item), (earlier, result) -> results.add(result));
+                }
+                return all;
             });
         }
-        return last.thenApply(all -> results);
+        return last.thenApply(done -> results);
     }
 
     /** The failure itself, without the wrappers of futures. */

@@ -1,9 +1,10 @@
-package io.moldau.broker.tier.restore;
+package io.moldau.broker.api.remote;
 
 import io.moldau.broker.api.cluster.TopicPolicy;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.TopicMetadata;
+import io.moldau.broker.tier.restore.TopicRestore;
 import io.moldau.config.BrokerConfig;
 import io.moldau.controller.active.Controller;
 import io.moldau.controller.cluster.ClusterImage;
