@@ -104,7 +104,8 @@ class ReleasedJsonIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        first.with(RemoteConfig.ENABLE, "true").with(RemoteConfig.URL, bucket.toUri().toString());
+        first.with(RemoteConfig.ENABLE, "true")
+                .with(RemoteConfig.URL, bucket.toUri().toString());
     }
 
     @AfterEach

@@ -11,6 +11,7 @@ import io.moldau.broker.tier.bucket.Manifest;
 import io.moldau.broker.tier.bucket.RemotePartition;
 import io.moldau.broker.tier.bucket.RemoteSegment;
 import io.moldau.broker.tier.bucket.TopicFile;
+import io.moldau.config.TopicTiering;
 import io.moldau.controller.store.ProducerIdBlockNode;
 import io.moldau.controller.store.StorePaths;
 import io.moldau.protocol.api.TopicPartition;
@@ -125,6 +126,13 @@ class TierRestoreStoriesTest {
         world.runFor(2_000);
         world.runUntil(() -> manifest(world).endOffset() == end + 1, LIMIT_MS, "the upload of the marker");
         assertThat(lastSegment().aborted()).isEqualTo(committed ? 0 : 1);
+
+        world.operator().configure(TOPIC, TopicTiering.ENABLE, "false");
+        world.runUntil(() -> manifest(world).segmentCount() == 0, LIMIT_MS, "the return of the records");
+        CommittedTransactions recalled = world.committedReader(TOPIC, 1);
+        world.runUntil(() -> recalled.hasAllBefore(last + 1), LIMIT_MS, "all committed records");
+        world.runFor(2_000);
+        assertThat(topicFile(world).settings()).containsEntry(TopicTiering.ENABLE, "false");
     }
 
     @Test

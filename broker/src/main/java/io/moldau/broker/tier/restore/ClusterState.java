@@ -60,9 +60,7 @@ public record ClusterState(
     /** The current state, which follows {@code before} in the bucket. */
     CompletableFuture<ClusterFile> collect(ClusterFile before) {
         return quotas().thenCombine(committed(), (quotas, committed) -> {
-            List<TopicFile> all = topics.all().stream()
-                    .filter(topic -> !InternalTopics.contains(topic.name()))
-                    .toList();
+            List<TopicFile> all = topics.describe(topic -> !InternalTopics.contains(topic.name()));
             List<ClusterFile.Acl> entries = acls.get().stream()
                     .sorted(Comparator.comparing(AclBinding::toString))
                     .map(ClusterState::acl)

@@ -5,7 +5,6 @@ import io.moldau.broker.tier.bucket.BucketJson;
 import io.moldau.broker.tier.bucket.ClusterFile;
 import io.moldau.broker.tier.bucket.TopicFile;
 import io.moldau.config.RemoteConfig;
-import io.moldau.config.TopicTiering;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.runtime.Alarm;
 import io.moldau.protocol.runtime.Alarms;
@@ -129,12 +128,14 @@ public final class Descriptions {
         Map<String, TopicFile> before = written;
         written = new HashMap<>();
         List<TopicFile> changed = new ArrayList<>();
-        for (TopicFile topic : state.topics().all()) {
+        TopicFiles topics = state.topics();
+        for (TopicFile topic : topics.describe(each ->
+                topics.mentionsTiering(each) || before.containsKey(each.id().toString()))) {
             TopicFile known = before.get(topic.id());
             if (known != null) {
                 written.put(topic.id(), known);
             }
-            if (known == null ? topic.settings().containsKey(TopicTiering.ENABLE) : !known.equals(topic)) {
+            if (!topic.equals(known)) {
                 changed.add(topic);
             }
         }

@@ -11,6 +11,7 @@ import io.moldau.config.ConfigEntry;
 import io.moldau.config.ConfigSource;
 import io.moldau.config.Settings;
 import io.moldau.config.TopicConfig;
+import io.moldau.config.TopicTiering;
 import io.moldau.protocol.wire.Uuid;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +33,15 @@ public record TopicFiles(String clusterId, Supplier<MetadataImage> image, Functi
     /** The keys by which the defaults of other brokers could delete restored records. */
     private static final List<String> LIMITS = List.of("cleanup.policy", "retention.bytes", "retention.ms");
 
-    /** All topics, sorted by name. */
-    List<TopicFile> all() {
+    /** Whether a topic's own settings turn its tiering on or off. */
+    boolean mentionsTiering(TopicMetadata topic) {
+        return configs.apply(topic.name()).settings().isSet(TopicTiering.ENABLE);
+    }
+
+    /** Some of the topics, sorted by name. */
+    List<TopicFile> describe(Predicate<TopicMetadata> wanted) {
         return image.get().topics().values().stream()
+                .filter(wanted)
                 .flatMap(topic -> Stream.ofNullable(describe(topic.id())))
                 .sorted(Comparator.comparing(TopicFile::name))
                 .toList();
