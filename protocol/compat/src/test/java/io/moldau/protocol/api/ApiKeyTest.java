@@ -48,7 +48,8 @@ class ApiKeyTest {
                         range(1040, 1040),
                         range(1060, 1062),
                         range(1070, 1070),
-                        range(1080, 1082))
+                        range(1080, 1082),
+                        range(1090, 1090))
                 .flatMap(IntStream::boxed)
                 .toList();
         assertThat(ApiKey.values()).extracting(key -> (int) key.id()).isEqualTo(expected);
