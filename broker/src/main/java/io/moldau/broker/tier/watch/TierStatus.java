@@ -121,8 +121,10 @@ public record TierStatus(
                 replyLoop,
                 shards,
                 (shard, done) -> shard.loop()
-                        .execute(() -> done.accept(
-                                shard.replicas().stream().map(TierStatus::of).toList())),
+                        .execute(() -> done.accept(shard.replicas().stream()
+                                .map(TierStatus::of)
+                                .filter(each -> each.state() != State.OFF || each.failure() != null)
+                                .toList())),
                 lists -> all.complete(lists.stream().flatMap(List::stream).toList()));
         return all;
     }
