@@ -1,7 +1,6 @@
 package io.moldau.config;
 
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +112,9 @@ public record StoreConfig(String url, String path, @Nullable S3 s3, long timeout
     /** Null if it is malformed, or has more than a scheme, a host, a port and a path. */
     private static @Nullable URI plain(String text) {
         try {
-            URI uri = new URI(text);
+            URI uri = URI.create(text);
             return uri.getUserInfo() == null && uri.getQuery() == null && uri.getFragment() == null ? uri : null;
-        } catch (URISyntaxException e) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
     }
