@@ -15,12 +15,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <li>{@code -Dsim.seed=42} runs one seed again; {@code -Dsim.faults=3} with the first three faults of its schedule
  * only, {@code -Dsim.log=INFO} with the logs of the brokers
  *   <li>every eleventh seed runs on a quorum, without ZooKeeper; with {@code -Dsim.quorum.every=1} all do
+ *   <li>every seventeenth seed has tiered topics
  * </ul>
  */
 @ExtendWith(QuietLog.class)
 class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("sim.seeds", 1_000);
+    private static final int TIERED_EVERY = 17;
 
     @Test
     void noSeedBreaksAnInvariant() throws InterruptedException, ExecutionException {
@@ -28,7 +30,9 @@ class SimulationTest {
     }
 
     static Simulation simulation(long seed) {
-        Simulation simulation = new Simulation(seed, Seeds.MAX_FAULTS);
+        Simulation simulation = seed % TIERED_EVERY == 0
+                ? Simulation.tiered(seed, Seeds.MAX_FAULTS)
+                : new Simulation(seed, Seeds.MAX_FAULTS);
         return Seeds.isOnQuorum(seed) ? simulation.onQuorum() : simulation;
     }
 

@@ -226,10 +226,14 @@ final class TierRules {
         Manifest manifest = heads.get(partition.directory);
         long uploaded = Math.max(partition.start, manifest == null ? 0 : manifest.endOffset());
         int leader = world.store().leader(partition.id);
+        // The segment of a transaction that stays open has to wait.
+        long stable = world.invariants().isSuspended(partition.id)
+                ? Long.MAX_VALUE
+                : world.invariants().highestStable(partition.id);
         for (LocalLog log : leader < 0 ? List.<LocalLog>of() : logsOf(partition, leader)) {
-            if (log.bases().last() > uploaded) {
-                return Rule.SEALED_IS_UPLOADED.broken(
-                        log, "sealed up to " + log.bases().last() + ", uploaded up to " + uploaded);
+            Long sealed = log.bases().floor(stable);
+            if (sealed != null && sealed > uploaded) {
+                return Rule.SEALED_IS_UPLOADED.broken(log, "sealed up to " + sealed + ", uploaded up to " + uploaded);
             }
         }
         return null;

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 
 /** What a {@link Simulation} does besides when its topics are tiered. */
 final class TieredRun {
-    /** A leader looks for orphans again 20 passes after its claim, and the latest write has to have landed by then. */
+    /** Fewer passes than a story has: a run is long, and each pass of each replica is an event. */
     static final Map<String, String> BROKERS = Map.of("remote.log.manager.task.interval.ms", "300");
 
     private static final int LIMIT_MS = 30_000;

@@ -185,6 +185,11 @@ public final class Invariants {
         return rules(partition).committed(from, to);
     }
 
+    /** The highest last stable offset that a leader of the partition has ever had. */
+    public long highestStable(TopicPartition partition) {
+        return rules(partition).highestStable();
+    }
+
     /** Whether the checks of a partition have ended. */
     public boolean isSuspended(TopicPartition partition) {
         return allSuspended || suspended.contains(partition);

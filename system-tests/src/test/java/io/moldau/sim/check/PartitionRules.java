@@ -46,6 +46,10 @@ final class PartitionRules {
         return committed.end();
     }
 
+    long highestStable() {
+        return highestStable;
+    }
+
     List<BatchMark> committed(long from, long to) {
         return committed.between(from, to);
     }
