@@ -149,7 +149,10 @@ public final class LogLoader {
         if (segments.size() > 0) {
             if (lastRun == LastShutdown.CRASHED) {
                 // The crash may have undone a truncation, so the later epochs may not match the batches.
-                epochs.truncateFromEnd(recoveryPoint);
+                // Those of the bucket's records were durable before the records left, whatever the checkpoint says.
+                long remoteEnd =
+                        Math.min(found.tier().localOffset(), segments.first().baseOffset());
+                epochs.truncateFromEnd(Math.max(recoveryPoint, remoteEnd));
             }
             check(context, config, segments, epochs, quarantine, lastRun);
         }

@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.recall;
 
+import io.moldau.broker.log.LeaderEpochs;
 import io.moldau.broker.log.Log;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.Role;
@@ -111,7 +112,7 @@ public final class RecallChecks {
         } else if (log.tier().isMarked() || !log.tier().isSettled()) {
             return "its records have not returned yet";
         } else if (log.highWatermark() < end
-                || (end > log.logStartOffset() && log.epochs().epochFor(end - 1) != request.lastEpoch())) {
+                || (end > log.logStartOffset() && differ(log.epochs().epochFor(end - 1), request.lastEpoch()))) {
             return "it has not replicated the records up to offset " + end;
         } else if (log.integrity().quarantine().toAudit() != null) {
             return "its log waits for a repair";
@@ -120,6 +121,11 @@ public final class RecallChecks {
             return "its records are not flushed yet";
         }
         return null;
+    }
+
+    /** A crash can empty the file of epochs, and those of the records that had left the disk stay unknown. */
+    private static boolean differ(int epoch, int other) {
+        return epoch != other && epoch != LeaderEpochs.NO_EPOCH && other != LeaderEpochs.NO_EPOCH;
     }
 
     /** The answer of a replica that needs the bucket, or cannot tell. */
