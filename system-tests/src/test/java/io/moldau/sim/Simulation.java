@@ -223,7 +223,9 @@ final class Simulation implements Run {
     private void startActivity() {
         switch (variant.activity()) {
             case GROUP -> startGroup();
-            case CHANGING_TOPIC -> changing = new ChangingTopic(world, variant.changingReplicas(), settingsOf(ChangingTopic.TOPIC, variant.changing()));
+            case CHANGING_TOPIC ->
+                changing = new ChangingTopic(
+                        world, variant.changingReplicas(), settingsOf(ChangingTopic.TOPIC, variant.changing()));
             case TRANSACTIONS -> {
                 create(TRANSACTIONS_TOPIC);
                 transactions = world.transactions(TRANSACTIONS_TOPIC, PARTITIONS);

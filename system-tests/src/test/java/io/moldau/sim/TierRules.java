@@ -102,7 +102,9 @@ final class TierRules {
     }
 
     private void readClocks() {
-        world.brokers().forEach(node -> latestWallMs = Math.max(latestWallMs, node.clock().wallMs()));
+        world.brokers()
+                .forEach(node ->
+                        latestWallMs = Math.max(latestWallMs, node.clock().wallMs()));
     }
 
     private void readMetadata() {
@@ -110,7 +112,9 @@ final class TierRules {
         for (TopicPartition id : world.store().inSync().keySet()) {
             String topic = id.topic();
             Uuid topicId = topic.startsWith("__") ? null : world.store().topicId(topic);
-            if (topicId != null && !world.store().isDeleting(topic) && !world.invariants().isDeleted(topic)) {
+            if (topicId != null
+                    && !world.store().isDeleting(topic)
+                    && !world.invariants().isDeleted(topic)) {
                 Watched fresh = new Watched(id, topicId);
                 now.put(fresh.directory, partitions.getOrDefault(fresh.directory, fresh));
                 limits.put(topic, limitsOf(topic).or(world.store().settings(topic), defaultAgeMs));

@@ -60,7 +60,10 @@ class TierRulesTest {
     }
 
     private void assertUnsettled(Rule rule) {
-        assertThat(rules.unsettled()).isNotNull().extracting(BrokenRuleError::rule).isEqualTo(rule);
+        assertThat(rules.unsettled())
+                .isNotNull()
+                .extracting(BrokenRuleError::rule)
+                .isEqualTo(rule);
     }
 
     private void rewrite(int generations, int epochs, long start, List<RemoteSegment> segments) {
@@ -130,7 +133,14 @@ class TierRulesTest {
         segments.set(
                 0,
                 new RemoteSegment(
-                        first.name(), 0, first.endOffset(), bytes.length, first.maxTimestampMs(), first.lastAppendMs(), crc.getValue(), 0));
+                        first.name(),
+                        0,
+                        first.endOffset(),
+                        bytes.length,
+                        first.maxTimestampMs(),
+                        first.lastAppendMs(),
+                        crc.getValue(),
+                        0));
         bucket.put(log.keyOf(first), bytes);
         rewrite(1, 0, 0, segments);
 

@@ -69,7 +69,8 @@ final class UncleanTierSimulation implements Run {
         world.addTieredBrokers(Simulation.BROKERS, TieredRun.BROKERS);
         world.invariants().suspend(ID);
         TierRules rules = new TierRules(world, WEEK_MS);
-        world.createTieredTopic(ID.topic(), 1, Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
+        world.createTieredTopic(
+                ID.topic(), 1, Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
         SimWriter writer = world.writer(ID.topic(), 1, SimWriter.Acks.LEADER).unchecked();
         world.runUntil(() -> writer.acknowledged() > 0, LIMIT_MS, "a first record");
         remember();
@@ -155,7 +156,8 @@ final class UncleanTierSimulation implements Run {
     }
 
     private List<LocalLog> logsOf(SimNode node) {
-        return LocalLog.on(node.disks(), ID, Objects.requireNonNull(world.store().topicId(ID.topic())));
+        return LocalLog.on(
+                node.disks(), ID, Objects.requireNonNull(world.store().topicId(ID.topic())));
     }
 
     /** Returns the first offset that a new consumer reads. */

@@ -240,7 +240,9 @@ public final class SimObjectStore {
     @Nullable
     String putIf(String key, byte[] bytes, String version) {
         Content found = find(key);
-        return !conditional || version.equals(found == null ? ObjectStore.ABSENT : found.version()) ? put(key, bytes) : null;
+        return !conditional || version.equals(found == null ? ObjectStore.ABSENT : found.version())
+                ? put(key, bytes)
+                : null;
     }
 
     private NavigableMap<String, Stored> below(String prefix) {

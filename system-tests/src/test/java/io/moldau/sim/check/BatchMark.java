@@ -8,15 +8,21 @@ import io.moldau.protocol.record.RecordBatch;
  * @param crc covers what the producer sent; it does not cover the offsets and the epoch, which are components of their
  *     own
  */
-public record BatchMark(long baseOffset, long nextOffset, int leaderEpoch, long crc, int sizeInBytes, long maxTimestampMs) {
+public record BatchMark(
+        long baseOffset, long nextOffset, int leaderEpoch, long crc, int sizeInBytes, long maxTimestampMs) {
     BatchMark(long baseOffset, long nextOffset, int leaderEpoch, long crc) {
         this(baseOffset, nextOffset, leaderEpoch, crc, 0, 0);
     }
 
     static BatchMark of(RecordBatch batch) {
-        return new BatchMark(batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc(), batch.sizeInBytes(), batch.maxTimestamp());
+        return new BatchMark(
+                batch.baseOffset(),
+                batch.nextOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.crc(),
+                batch.sizeInBytes(),
+                batch.maxTimestamp());
     }
-
 
     @Override
     public String toString() {

@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param segments those of the pages that exist, and the latest ones
  */
 public record BucketLog(
-        String directory, TopicPartition partition, String topicId, Manifest manifest, List<RemoteSegment> segments, List<RemoteSegment> setAside) {
+        String directory,
+        TopicPartition partition,
+        String topicId,
+        Manifest manifest,
+        List<RemoteSegment> segments,
+        List<RemoteSegment> setAside) {
     private static final Pattern DIRECTORY = Pattern.compile("topics/([^/]+)-([^/]{22})/(\\d+)/");
 
     /** The partitions that have a manifest. */
@@ -49,7 +54,13 @@ public record BucketLog(
         List<RemoteSegment> segments = segmentsOf(bucket, directory, manifest.pages());
         segments.addAll(manifest.segments());
         TopicPartition partition = new TopicPartition(name.group(1), Integer.parseInt(name.group(3)));
-        return new BucketLog(directory, partition, name.group(2), manifest, segments, segmentsOf(bucket, directory, pagesAside(manifest)));
+        return new BucketLog(
+                directory,
+                partition,
+                name.group(2),
+                manifest,
+                segments,
+                segmentsOf(bucket, directory, pagesAside(manifest)));
     }
 
     private static List<ManifestPage> pagesAside(Manifest manifest) {

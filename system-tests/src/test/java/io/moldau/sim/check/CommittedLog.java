@@ -26,7 +26,9 @@ final class CommittedLog {
 
     /** The batches from the one that holds {@code from} to the one before {@code to}. */
     List<BatchMark> between(long from, long to) {
-        return from >= Math.min(to, end) ? List.of() : List.copyOf(batches.subMap(from(from), to).values());
+        return from >= Math.min(to, end)
+                ? List.of()
+                : List.copyOf(batches.subMap(from(from), to).values());
     }
 
     /** The first offset from {@code offset} on at which no batch begins; {@code offset} if there is none. */

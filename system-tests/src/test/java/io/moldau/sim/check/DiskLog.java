@@ -29,10 +29,7 @@ final class DiskLog implements ReplicaLog {
     @Override
     public List<BatchMark> marks(long fromOffset, long endOffset) {
         List<BatchMark> marks = new ArrayList<>();
-        forEach(
-                fromOffset,
-                endOffset,
-                batch -> marks.add(BatchMark.of(batch)));
+        forEach(fromOffset, endOffset, batch -> marks.add(BatchMark.of(batch)));
         return marks;
     }
 

@@ -39,7 +39,9 @@ public final class ManifestRules {
             }
         }
         List<RemoteSegment> live = log.live();
-        long next = live.isEmpty() ? now.startOffset() : Math.min(now.startOffset(), live.get(0).baseOffset());
+        long next = live.isEmpty()
+                ? now.startOffset()
+                : Math.min(now.startOffset(), live.get(0).baseOffset());
         for (RemoteSegment segment : live) {
             requireAt(log, next, segment.baseOffset(), segment);
             reviewContent(log, segment);

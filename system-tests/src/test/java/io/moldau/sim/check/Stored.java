@@ -98,7 +98,9 @@ final class Stored {
     private static void forEachIntact(ByteBuffer segment, Consumer<RecordBatch> action) {
         for (int at = 0; at + RecordBatch.HEADER_SIZE <= segment.limit(); ) {
             int bytes = RecordBatch.LENGTH_OVERHEAD + segment.getInt(at + RecordBatch.LENGTH_AT);
-            if (bytes < RecordBatch.HEADER_SIZE || bytes > segment.limit() - at || !isIntact(segment.slice(at, bytes))) {
+            if (bytes < RecordBatch.HEADER_SIZE
+                    || bytes > segment.limit() - at
+                    || !isIntact(segment.slice(at, bytes))) {
                 return;
             }
             RecordBatches batches = new RecordBatches(segment.slice(at, bytes));
