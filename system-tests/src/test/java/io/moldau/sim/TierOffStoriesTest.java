@@ -232,6 +232,57 @@ class TierOffStoriesTest {
         untilReleased(0);
     }
 
+    /** Tiering is off and every disk has all records; the write that empties the manifest has not arrived. */
+    private Runnable holdTheEmptying() {
+        Runnable arrive = bucket.inject(
+                BucketFault.HELD,
+                request -> request.is(BucketRequest.Kind.PUT_IF, "manifest")
+                        && manifest().releasing());
+        set(TopicTiering.ENABLE, "false");
+        until(() -> bucket.held() == 1, "the write");
+        return arrive;
+    }
+
+    @Test
+    void onAgainWhileTheEmptyingIsDelayedLosesNothing() {
+        tierAndRest();
+        SimNode leader = leader();
+        Runnable arrive = holdTheEmptying();
+        set(TopicTiering.ENABLE, "true");
+        world.runFor(1_000);
+        bucket.inject(BucketFault.FAILING, request -> request.is(BucketRequest.Kind.UPLOAD, ".log"));
+        arrive.run();
+        until(() -> segments().isEmpty(), "the sweep");
+        leader.kill();
+        bucket.heal();
+        world.runFor(8_000);
+        SimReader reader = world.reader(TOPIC, 1);
+        until(() -> reader.nextOffset(0) >= writer.acknowledgedEnd(0), "all records are read");
+    }
+
+    @Test
+    void aManifestFromBeforeTheEmptyingProvesNothing() {
+        start(1, Map.of("local.retention.bytes", "-2"));
+        until(() -> segments().size() > 10, "uploads");
+        writer.finish();
+        world.runFor(1_000);
+        SimNode slow = follower();
+        Runnable answer = bucket.inject(
+                BucketFault.HELD_ANSWER,
+                request -> request.process().equals("b" + slow.id())
+                        && request.key().endsWith("manifest.json"));
+        set("local.retention.bytes", "1");
+        until(() -> bucket.held() == 1, "the read");
+        set(TopicTiering.ENABLE, "false");
+        until(() -> segments().isEmpty(), "the sweep");
+        bucket.inject(BucketFault.FAILING, request -> request.is(BucketRequest.Kind.UPLOAD, ".log"));
+        set(TopicTiering.ENABLE, "true");
+        untilAll(log -> TopicTiering.of(log.config()).enabled(), "the settings");
+        answer.run();
+        world.runFor(500);
+        assertThat(log(slow).localStartOffset()).isZero();
+    }
+
     @Test
     void aReplicaMovesToAnotherDiskDuringADownload() {
         tierAndRest();

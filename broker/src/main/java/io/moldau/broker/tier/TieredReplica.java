@@ -112,6 +112,10 @@ public final class TieredReplica implements RemoteLog {
                 return CompletableFuture.completedFuture(null);
             }
             Manifest manifest = stored.manifest();
+            if (manifest.releasing() && partition.awaitedLeadership() == null) {
+                // The leader has all records. A replica that is to lead has no other source.
+                return CompletableFuture.completedFuture(null);
+            }
             return objects.segmentAt(manifest, manifest.endOffset() - 1)
                     .thenCompose(last -> objects.read(objects.key(Objects.requireNonNull(last), SegmentFiles.SNAPSHOT)))
                     .thenApply(snapshot -> new Tail(

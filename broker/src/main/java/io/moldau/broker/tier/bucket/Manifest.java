@@ -22,6 +22,8 @@ import java.util.List;
  * @param pages the older segments
  * @param segments the latest ones
  * @param setAside segments that are no part of the partition; no reader gets them
+ * @param releasing whether a leader may be about to drop all segments, because tiering is off. They can be read, but no
+ *     replica may begin to rely on them
  */
 public record Manifest(
         int version,
@@ -34,7 +36,8 @@ public record Manifest(
         List<EpochStart> epochs,
         List<ManifestPage> pages,
         List<RemoteSegment> segments,
-        List<SetAside> setAside) {
+        List<SetAside> setAside,
+        boolean releasing) {
 
     public static final int VERSION = 1;
 
@@ -61,7 +64,19 @@ public record Manifest(
             List<EpochStart> epochs,
             List<ManifestPage> pages,
             List<RemoteSegment> segments) {
-        this(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, pages, segments, List.of());
+        this(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                pages,
+                segments,
+                List.of(),
+                false);
     }
 
     /** Stands for a manifest that the bucket does not have yet: its generation is 0. */
@@ -71,7 +86,19 @@ public record Manifest(
 
     /** The same content in the next generation. */
     public Manifest next(String writerClusterId, int writerEpoch) {
-        return new Manifest(VERSION, kind, writerClusterId, generation + 1, writerEpoch, startOffset, endOffset, epochs, pages, segments, setAside);
+        return new Manifest(
+                VERSION,
+                kind,
+                writerClusterId,
+                generation + 1,
+                writerEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                pages,
+                segments,
+                setAside,
+                releasing);
     }
 
     /**
@@ -89,15 +116,67 @@ public record Manifest(
                 within.add(new EpochStart(each.epoch(), Math.max(start, each.startOffset())));
             }
         }
-        return new Manifest(version, kind, clusterId, generation, leaderEpoch, start, end, List.copyOf(within), pages, segments, setAside);
+        return new Manifest(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                start,
+                end,
+                List.copyOf(within),
+                pages,
+                segments,
+                setAside,
+                releasing);
     }
 
     public Manifest withSegments(List<ManifestPage> older, List<RemoteSegment> latest) {
-        return new Manifest(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, List.copyOf(older), List.copyOf(latest), setAside);
+        return new Manifest(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                List.copyOf(older),
+                List.copyOf(latest),
+                setAside,
+                releasing);
     }
 
     public Manifest withSetAside(List<SetAside> all) {
-        return new Manifest(version, kind, clusterId, generation, leaderEpoch, startOffset, endOffset, epochs, pages, segments, List.copyOf(all));
+        return new Manifest(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                pages,
+                segments,
+                List.copyOf(all),
+                releasing);
+    }
+
+    public Manifest withReleasing(boolean value) {
+        return new Manifest(
+                version,
+                kind,
+                clusterId,
+                generation,
+                leaderEpoch,
+                startOffset,
+                endOffset,
+                epochs,
+                pages,
+                segments,
+                setAside,
+                value);
     }
 
     /** The bytes of the records in all segments. */

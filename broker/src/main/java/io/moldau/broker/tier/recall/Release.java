@@ -143,6 +143,11 @@ public final class Release implements Duty {
         }
         job.begin();
         job.remaining(0);
+        if (!manifest.releasing() && isOnDisk(manifest)) {
+            // Before the replicas are asked: one that sees tiering on again must not rely on what is about to go.
+            manifests.release();
+            return manifests.write(manifest.withReleasing(true)).thenCompose(this::release);
+        }
         return objection(manifest).thenCompose(objection -> {
             if (objection.isEmpty()) {
                 return empty(manifest);
@@ -160,12 +165,17 @@ public final class Release implements Duty {
         });
     }
 
+    /** Whether the leader has the manifest's records, as far as they are not deleted. */
+    private boolean isOnDisk(Manifest manifest) {
+        Log log = replica.log();
+        return Math.max(Lineage.commonEnd(log, manifest), log.logStartOffset()) >= manifest.endOffset();
+    }
+
     /** Why the manifest's records are still needed; empty if every replica has just confirmed that they are not. */
     private CompletableFuture<Optional<String>> objection(Manifest manifest) {
         Log log = replica.log();
         long common = Lineage.commonEnd(log, manifest);
-        if (Math.max(common, log.logStartOffset()) < manifest.endOffset()
-                && !tiering().deleteOnDisable()) {
+        if (!isOnDisk(manifest) && !tiering().deleteOnDisable()) {
             return completedFuture(
                     Optional.of("the leader lacks the bucket's " + new OffsetRange(common, manifest.endOffset())));
         }
@@ -206,7 +216,8 @@ public final class Release implements Duty {
         return manifests
                 .write(manifest.withSegments(List.of(), List.of())
                         .withOffsets(start, start, List.of())
-                        .withSetAside(kept))
+                        .withSetAside(kept)
+                        .withReleasing(false))
                 .thenCompose(written -> {
                     manifests.release();
                     replica.log().tier().setUploadedEnd(LogTier.UNKNOWN);

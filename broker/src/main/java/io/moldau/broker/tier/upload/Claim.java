@@ -109,7 +109,7 @@ final class Claim implements Duty {
         log.advanceLogStartOffset(Math.min(found.startOffset(), common));
         return agree(found, common)
                 .thenCompose(agreed -> stillLeads(epoch)
-                        ? manifests.write(agreed)
+                        ? manifests.write(agreed.withReleasing(false))
                         : failedFuture(new IOException("the leader has changed")))
                 .thenApply(written -> {
                     orphans.requestTwice();

@@ -25,6 +25,9 @@ final class LocalRetention implements Duty {
     /** The end of the segments that were due at the last read, and the pause after it on the monotonic clock. */
     private long askedEnd = -1;
 
+    /** Counts the changes that found tiering off: a manifest that was requested before one may be emptied since. */
+    private int interruptions;
+
     private long pauseMs;
     private long pausedUntilMs;
 
@@ -67,10 +70,12 @@ final class LocalRetention implements Duty {
             return null;
         }
         int truncations = log.integrity().truncations();
+        int interruptionsBefore = interruptions;
         return replica.manifests().read().thenCompose(manifest -> {
             pause(dueEnd);
             return manifest != null
                             && Tiering.isOn(replica)
+                            && interruptions == interruptionsBefore
                             && truncations == log.integrity().truncations()
                     ? deleteProven(manifest, dueEnd)
                     : completedFuture(0);
@@ -139,6 +144,7 @@ final class LocalRetention implements Duty {
     private long provenEnd(Manifest manifest) {
         return manifest.clusterId().equals(replica.ports().clusterId())
                         && manifest.segmentCount() > 0
+                        && !manifest.releasing()
                         && manifest.startOffset() <= log.logStartOffset()
                 ? Lineage.commonEnd(log, manifest)
                 : -1;
@@ -166,5 +172,8 @@ final class LocalRetention implements Duty {
     @Override
     public void onChange() {
         askedEnd = -1;
+        if (!TopicTiering.of(log.config()).enabled()) {
+            interruptions++;
+        }
     }
 }

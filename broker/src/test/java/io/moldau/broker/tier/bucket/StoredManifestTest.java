@@ -18,7 +18,7 @@ class StoredManifestTest {
             "sizeInBytes":300,"maxTimestampMs":-1,"lastAppendMs":2001,"crc32c":4000000000,"aborted":2}],\
             "setAside":[{"sinceMs":1500,"epochs":[{"epoch":2,"startOffset":20}],\
             "page":{"name":"page-g8-fedcba9876543210.json","baseOffset":20,"endOffset":25,"segments":1,\
-            "sizeInBytes":90,"maxTimestampMs":1200}}]}""";
+            "sizeInBytes":90,"maxTimestampMs":1200}}],"releasing":true}""";
 
     private static final String PAGE = """
             {"version":1,"segments":[{"name":"00000000000000000000-g2-0000000000000001","baseOffset":0,"endOffset":20,\
@@ -51,7 +51,8 @@ class StoredManifestTest {
                         List.of(new Manifest.SetAside(
                                 1500,
                                 List.of(new EpochStart(2, 20)),
-                                new ManifestPage("page-g8-fedcba9876543210.json", 20, 25, 1, 90, 1200)))),
+                                new ManifestPage("page-g8-fedcba9876543210.json", 20, 25, 1, 90, 1200))),
+                        true),
                 MANIFEST);
     }
 
