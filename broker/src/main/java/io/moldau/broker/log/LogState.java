@@ -275,8 +275,8 @@ final class LogState {
             producers.restartAt(end, tail.producers());
             compaction.truncatedTo(oldBaseOffset);
             durability.restartedAt(start, end);
-            durability.persistTruncation(true);
             epochs.restart(tail.epochs(), start);
+            durability.persistTruncation(true);
         } catch (IOException e) {
             throw context.dir().fail("restarting " + context.partition() + " at the end of the bucket", e);
         }

@@ -251,7 +251,7 @@ public final class FollowerLog {
     }
 
     /**
-     * Removes all records and continues where the bucket ends, if that is beyond this log's end.
+     * Removes all records and continues where the bucket ends, if that is beyond this log's records.
      *
      * @param leaderStart the leader's log start offset, or −1
      * @param stillWanted asked before the log changes
@@ -265,9 +265,10 @@ public final class FollowerLog {
                     "the leader has these records in a bucket, and this broker has none"));
         }
         return remote.tail().thenCompose(tail -> {
-            if (tail == null
-                    || !stillWanted.getAsBoolean()
-                    || tail.endOffset() <= Math.max(log.endOffset(), leaderStart)) {
+            // An empty log begins again at the same offset: a crash may have taken the epochs and producers of that
+            // start.
+            long lastKept = log.sizeInBytes() == 0 ? log.endOffset() - 1 : log.endOffset();
+            if (tail == null || !stillWanted.getAsBoolean() || tail.endOffset() <= Math.max(lastKept, leaderStart)) {
                 return CompletableFuture.completedFuture(false);
             }
             return restartAt(tail, Math.max(leaderStart, tail.startOffset()), stillWanted);
