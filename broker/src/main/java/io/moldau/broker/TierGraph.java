@@ -35,6 +35,7 @@ final class TierGraph implements Part {
     private final RemoteReaders readers;
     private final RecallTurns recallTurns;
     private final RecallChecks recallChecks;
+    private final RemoteDeletions deletions;
     private final List<TierShard> shards = new ArrayList<>();
     private final TierMeters meters = new TierMeters();
 
@@ -75,7 +76,12 @@ final class TierGraph implements Part {
         this.recallTurns = new RecallTurns(broker.loop());
         this.recallChecks = new RecallChecks(broker.dialer(), broker::address, ports.random());
         replication.partitions().shards().forEach(shard -> new Leftovers(shard, ports).start());
-        broker.metadata().listen(new RemoteDeletions(broker.ports().store(), broker.loop(), ports)::onImage);
+        this.deletions = new RemoteDeletions(broker.ports().store(), broker.loop(), ports);
+        broker.metadata().listen(deletions::onImage);
+    }
+
+    RemoteDeletions deletions() {
+        return deletions;
     }
 
     List<TierShard> shards() {

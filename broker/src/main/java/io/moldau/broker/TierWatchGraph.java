@@ -37,7 +37,12 @@ final class TierWatchGraph implements Part {
                     tier.shards(),
                     broker.loop(),
                     () -> RemoteConfig.of(broker.configs().broker().get().settings()),
-                    new TierAlarms(ports.alarms(), ports.clock(), rules::whyNotInForce, growth::msUntilFull));
+                    new TierAlarms(
+                            ports.alarms(),
+                            ports.clock(),
+                            rules::whyNotInForce,
+                            growth::msUntilFull,
+                            tier.deletions()::failure));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.moldau.broker.Broker;
 import io.moldau.broker.inspect.relations.Gathered;
 import io.moldau.broker.log.Log;
+import io.moldau.broker.log.RemoteRecords;
 import io.moldau.broker.tier.watch.MissingBucket;
 import io.moldau.broker.tier.watch.TierAlarms;
 import io.moldau.broker.tier.watch.TierRetention;
@@ -109,6 +110,46 @@ class TierWatchStoriesTest {
         world.bucket().heal();
         awaitAlarm(TierAlarms.FAILING, false);
         assertThat(row("failure")).isEqualTo("[[null]]");
+    }
+
+    @Test
+    void aLostObjectShowsWhileAReaderWaitsForIt() {
+        String key = world.bucket().keys("topics/").stream()
+                .filter(each -> each.endsWith(".log"))
+                .findFirst()
+                .orElseThrow();
+        world.timeline().afterEachEvent(() -> {}); // the bucket loses records
+        world.bucket().remove(key);
+        var first = new RemoteRecords.Query(0, 1, true, true, false);
+        broker().partitions().shardOf(ORDERS).loop().execute(() -> {
+            var unused = log().tier().records().read(first, () -> {});
+        });
+        awaitAlarm(TierAlarms.FAILING, true);
+
+        assertThat(row("failure")).contains("reading fails: ", key);
+        awaitAlarm(TierAlarms.FAILING, false);
+    }
+
+    @Test
+    void anEmptiedBucketIsNamedAsTheCause() {
+        world.timeline().afterEachEvent(() -> {}); // the bucket loses records
+        world.bucket().keys("topics/").forEach(world.bucket()::remove);
+        world.runFor(20_000);
+
+        assertThat(row("failure")).contains("lacks offsets 0 to ");
+    }
+
+    @Test
+    void aDeletedTopicWhoseObjectsStayRaisesTheAlarm() {
+        world.timeline().afterEachEvent(() -> {}); // acknowledged records are deleted
+        world.bucket().inject(BucketFault.DOWN);
+        world.operator().deleteTopic("orders");
+        world.runFor(20_000);
+
+        assertThat(world.broker(1).alarms().raised())
+                .anySatisfy(alarm -> assertThat(alarm.problem()).startsWith("deleting the objects of the deleted"));
+        world.bucket().heal();
+        awaitAlarm(TierAlarms.FAILING, false);
     }
 
     @Test

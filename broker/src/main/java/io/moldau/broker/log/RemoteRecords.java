@@ -51,6 +51,12 @@ public interface RemoteRecords {
     @Nullable
     String failure();
 
+    /**
+     * Why readers wait in vain for an offset, whatever other reads do; null once it has come, or nobody asks any more.
+     */
+    @Nullable
+    String obstacle();
+
     /** The first record with at least this timestamp; null if there is none below the local start offset. */
     CompletableFuture<@Nullable TimestampedOffset> offsetForTimestamp(long timestamp);
 

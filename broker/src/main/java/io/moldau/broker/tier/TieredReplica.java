@@ -104,6 +104,19 @@ public final class TieredReplica implements RemoteLog {
         return List.copyOf(failures.values());
     }
 
+    /** What keeps readers waiting at present, or null. It is tried again whenever they ask. */
+    public @Nullable Failure readFailure() {
+        String reason = reader == null ? null : reader.obstacle();
+        return reason == null
+                ? null
+                : new Failure(
+                        "reading",
+                        reason,
+                        1,
+                        ports.clock().wallMs(),
+                        ports.clock().monotonicMs());
+    }
+
     @Override
     public CompletableFuture<@Nullable Tail> tail() {
         return objects.manifest().thenCompose(stored -> {

@@ -46,6 +46,7 @@ public final class RemoteDeletions {
         private long dueMs;
         private int failures;
         private boolean swept;
+        private @Nullable String failure;
 
         Deletion(long dueMs) {
             this.dueMs = dueMs;
@@ -81,6 +82,13 @@ public final class RemoteDeletions {
         } else if (!listing && !watchEpoch.equals(OptionalLong.of(store.watchEpoch()))) {
             watch();
         }
+    }
+
+    /** Which deletion has failed at its last attempt and why, as a clause; empty if none has. */
+    public Optional<String> failure() {
+        return byNode.values().stream()
+                .flatMap(deletion -> Optional.ofNullable(deletion.failure).stream())
+                .findFirst();
     }
 
     private void watch() {
@@ -146,6 +154,7 @@ public final class RemoteDeletions {
             } else {
                 deletion.swept = true;
                 deletion.failures = 0;
+                deletion.failure = null;
                 deletion.dueMs = nowMs() + ports.config().get().recheckMs();
             }
             loop.execute(this::work);
@@ -194,8 +203,10 @@ public final class RemoteDeletions {
     }
 
     private void onFailure(String name, Deletion deletion, Throwable error) {
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        deletion.failure =
+                "deleting the objects of the deleted topic with id " + name + " fails: " + cause.getMessage();
         if (++deletion.failures == 1) {
-            Throwable cause = error.getCause() == null ? error : error.getCause();
             LOG.warn("the objects of the deleted topic with id {} are deleted later: {}", name, cause.getMessage());
         }
         RemoteConfig config = ports.config().get();

@@ -47,6 +47,12 @@ final class RemoteReader implements RemoteRecords {
     private static final int RETRY_MS = 50;
     private static final int MAX_RETRY_MS = 5_000;
 
+    /** Outlasts a pause and a request that times out, and is shorter than the default delay of an alarm. */
+    private static final long OBSTACLE_MS = 45_000;
+
+    /** The last failure to get an offset, at a time on the monotonic clock. */
+    private record Obstacle(long offset, String reason, long atMs) {}
+
     /** An offset that readers wait for. */
     private static final class Miss {
         final Set<Runnable> waiters = new LinkedHashSet<>();
@@ -69,6 +75,7 @@ final class RemoteReader implements RemoteRecords {
     private final Map<Long, Miss> misses = new HashMap<>(0);
     private int failures;
     private @Nullable String failure;
+    private @Nullable Obstacle obstacle;
 
     RemoteReader(Log log, Catalog catalog, ChunkCache chunks, ReadPorts ports, Loop loop) {
         this.log = log;
@@ -129,6 +136,9 @@ final class RemoteReader implements RemoteRecords {
                         if (error == null) {
                             failures = 0;
                             failure = null;
+                            if (obstacle != null && obstacle.offset() == offset) {
+                                obstacle = null;
+                            }
                             end(offset, added);
                         } else {
                             onFailure(offset, added, error);
@@ -156,6 +166,8 @@ final class RemoteReader implements RemoteRecords {
             return;
         }
         ApiException reason = note(error);
+        obstacle = new Obstacle(
+                offset, String.valueOf(reason.getMessage()), ports.clock().monotonicMs());
         boolean isDamage = reason.error() == ErrorCode.CORRUPT_MESSAGE;
         long pauseMs = new Backoff(RETRY_MS, MAX_RETRY_MS, ports.random()).delayMs(++failures);
         loop.schedule(pauseMs, () -> end(offset, miss));
@@ -178,7 +190,7 @@ final class RemoteReader implements RemoteRecords {
         }
         String reason = "cannot read " + log.partition() + " from "
                 + catalog.objects().bucket().store().name() + ": " + cause.getMessage();
-        if (failure == null || (isDamage && !reason.equals(failure))) {
+        if (!reason.equals(obstacle()) && (failure == null || (isDamage && !reason.equals(failure)))) {
             LOG.warn("Readers have to wait: {}", reason);
         }
         failure = reason;
@@ -198,6 +210,15 @@ final class RemoteReader implements RemoteRecords {
     @Override
     public @Nullable String failure() {
         return failure;
+    }
+
+    @Override
+    public @Nullable String obstacle() {
+        return obstacle != null
+                        && obstacle.offset() >= log.logStartOffset()
+                        && ports.clock().monotonicMs() - obstacle.atMs() < OBSTACLE_MS
+                ? obstacle.reason()
+                : null;
     }
 
     /** Loads the first chunk that ends after an offset. */

@@ -30,6 +30,8 @@ public final class TierAlarms {
     private final Clock clock;
     private final Supplier<Optional<String>> whyNotInForce;
     private final ToLongFunction<String> msUntilFull;
+    private final Supplier<Optional<String>> deletionFailure;
+    private long deletionFailingSinceMs = Long.MAX_VALUE;
     private Map<TopicPartition, Long> failingSinceMs = Map.of();
     private Map<TopicPartition, Backlog> backlogs = Map.of();
 
@@ -46,13 +48,19 @@ public final class TierAlarms {
      *
      * @param whyNotInForce what keeps the feature out of force, with the remedy
      * @param msUntilFull of a log directory; {@link Long#MAX_VALUE} if it does not fill
+     * @param deletionFailure why the objects of a deleted topic stay, as a clause
      */
     public TierAlarms(
-            Alarms alarms, Clock clock, Supplier<Optional<String>> whyNotInForce, ToLongFunction<String> msUntilFull) {
+            Alarms alarms,
+            Clock clock,
+            Supplier<Optional<String>> whyNotInForce,
+            ToLongFunction<String> msUntilFull,
+            Supplier<Optional<String>> deletionFailure) {
         this.alarms = alarms;
         this.clock = clock;
         this.whyNotInForce = whyNotInForce;
         this.msUntilFull = msUntilFull;
+        this.deletionFailure = deletionFailure;
     }
 
     /** Judges all tiered replicas of the broker; {@code delayMs} is how long a failure may last without an alarm. */
@@ -85,14 +93,22 @@ public final class TierAlarms {
         }
         failingSinceMs = failing;
         backlogs = waiting;
-        reportFailures(failed);
+        Optional<String> deletion = deletionFailure.get();
+        deletionFailingSinceMs = deletion.isPresent() ? Math.min(deletionFailingSinceMs, nowMs) : Long.MAX_VALUE;
+        reportFailures(failed, deletion.filter(reason -> nowMs - deletionFailingSinceMs >= delayMs));
         behind.removeAll(new HashSet<>(failed));
         reportLag(behind);
     }
 
-    private void reportFailures(List<TierStatus> failed) {
+    private void reportFailures(List<TierStatus> failed, Optional<String> deletion) {
         if (failed.isEmpty()) {
-            alarms.clear(FAILING);
+            deletion.ifPresentOrElse(
+                    problem -> alarms.raise(
+                            FAILING,
+                            Alarm.Level.WARNING,
+                            problem,
+                            "Repair the bucket or the way to it; the controller keeps trying."),
+                    () -> alarms.clear(FAILING));
             return;
         }
         alarms.raise(

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealedEnd where the active segment begins
  * @param remote null unless the replica leads and has read the manifest
  * @param lag the sealed segments that wait for their upload; none unless the replica leads a tiered topic
- * @param failure the longest of its present failures, or null
+ * @param failure the freshest of its failures in the background, or else that of its readers, or null
  */
 public record TierStatus(
         TopicPartition partition,
@@ -97,9 +97,10 @@ public record TierStatus(
                 log.sizeInBytes(),
                 manifest == null ? null : Remote.of(manifest, log.logStartOffset()),
                 isLeader && tiering.enabled() ? UploadLag.of(replica) : new UploadLag(0, 0),
+                // A duty that waits for another keeps its last failure, which need not be the cause.
                 replica.failures().stream()
-                        .min(Comparator.comparingLong(TieredReplica.Failure::sinceMs))
-                        .orElse(null));
+                        .max(Comparator.comparingLong(TieredReplica.Failure::retryMs))
+                        .orElse(replica.readFailure()));
     }
 
     private static State stateOf(Log log, TopicTiering tiering) {

@@ -22,7 +22,8 @@ class TierAlarmsTest {
     private final Alarms alarms = new Alarms();
     private long msUntilFull = Long.MAX_VALUE;
     private Optional<String> obstacle = Optional.empty();
-    private final TierAlarms judge = new TierAlarms(alarms, timeline.clock(), () -> obstacle, logDir -> msUntilFull);
+    private final TierAlarms judge =
+            new TierAlarms(alarms, timeline.clock(), () -> obstacle, logDir -> msUntilFull, Optional::empty);
 
     private static TierStatus leader(State state, long uploadedEnd, long sealedEnd, @Nullable Failure failure) {
         var lag = new UploadLag((int) (sealedEnd - uploadedEnd), (sealedEnd - uploadedEnd) * 1_000_000);
