@@ -1,5 +1,6 @@
 package io.moldau.broker.tier.store;
 
+import io.moldau.protocol.runtime.system.ThreadPriority;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * a thread fails if none of the lane does. An idle lane has no threads. Safe from any thread.
  */
 public final class Lane implements AutoCloseable {
-    private static final int IDLE_SECONDS = 60;
+    private static final int IDLE_SECONDS = 600;
 
     /** The blocking work of a request. */
     @FunctionalInterface
@@ -49,10 +50,19 @@ public final class Lane implements AutoCloseable {
 
     /** A lane whose threads are called {@code name}, and whose errors name {@code store}. */
     public Lane(String store, String name, int size, long timeoutMs) {
+        this(store, name, size, timeoutMs, daemons(name));
+    }
+
+    /** A lane that moves records. Its threads leave the processor to the loops, where producers wait. */
+    static Lane ofTransfers(String store, String name, int size, long timeoutMs) {
+        return new Lane(store, name, size, timeoutMs, ThreadPriority.low(daemons(name)));
+    }
+
+    private Lane(String store, String name, int size, long timeoutMs, ThreadFactory workers) {
         this.store = store;
         this.timeoutMs = timeoutMs;
         this.threads = new ThreadPoolExecutor(
-                size, size, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+                size, size, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), workers);
         threads.allowCoreThreadTimeOut(true);
         this.timer = new ScheduledThreadPoolExecutor(1, daemons(name + "-deadline"));
         timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);

@@ -11,8 +11,8 @@ public record Lanes(Lane small, Lane downloads, Lane uploads) implements AutoClo
         String url = config.url();
         return new Lanes(
                 new Lane(url, "bucket", SMALL_THREADS, config.timeoutMs()),
-                new Lane(url, "download", config.downloads(), config.timeoutMs()),
-                new Lane(url, "upload", config.uploads(), config.timeoutMs()));
+                Lane.ofTransfers(url, "download", config.downloads(), config.timeoutMs()),
+                Lane.ofTransfers(url, "upload", config.uploads(), config.timeoutMs()));
     }
 
     @Override

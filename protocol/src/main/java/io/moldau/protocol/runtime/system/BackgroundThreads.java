@@ -40,14 +40,7 @@ public final class BackgroundThreads implements Background, AutoCloseable {
 
     /** Threads that yield the processor to all others. They start with the first work, and stay. */
     static BackgroundThreads lowPriority(String name, int count, int queueCapacity) {
-        ThreadFactory named = new DefaultThreadFactory(name, true);
-        return new BackgroundThreads(
-                worker -> named.newThread(() -> {
-                    ThreadPriority.lower();
-                    worker.run();
-                }),
-                count,
-                queueCapacity);
+        return new BackgroundThreads(ThreadPriority.low(new DefaultThreadFactory(name, true)), count, queueCapacity);
     }
 
     @Override

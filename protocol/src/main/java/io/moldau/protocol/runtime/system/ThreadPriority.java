@@ -3,6 +3,7 @@ package io.moldau.protocol.runtime.system;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Lowers the priority of a thread. On Linux the JVM ignores {@link Thread#setPriority}, so this class runs {@code
  * renice}.
  */
-final class ThreadPriority {
+public final class ThreadPriority {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadPriority.class);
 
     /**
@@ -21,10 +22,18 @@ final class ThreadPriority {
 
     private ThreadPriority() {}
 
+    /** Makes threads that yield the processor to all others. Each takes a few milliseconds before its first work. */
+    public static ThreadFactory low(ThreadFactory threads) {
+        return worker -> threads.newThread(() -> {
+            lower();
+            worker.run();
+        });
+    }
+
     /**
      * Lowers the priority of the calling thread for good, where the system allows it. Blocks for a few milliseconds.
      */
-    static void lower() {
+    private static void lower() {
         try {
             String threadId = String.valueOf(
                     Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName());
