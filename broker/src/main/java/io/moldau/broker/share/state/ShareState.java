@@ -1,0 +1,30 @@
+package io.moldau.broker.share.state;
+
+import java.util.List;
+
+/**
+ * All that survives a failover of one share partition. Each one replaces the one before. Immutable.
+ *
+ * @param stateEpoch changes when an operator resets the offsets; a group that is created again never repeats one
+ * @param startOffset every record below it is done; {@link #UNSET} until the leader has chosen where the group begins
+ * @param ranges from the start offset on, in order and without overlap. An offset in none of them is available, and was
+ *     never delivered
+ */
+public record ShareState(long stateEpoch, long startOffset, List<Range> ranges) {
+    public static final long UNSET = -1;
+
+    /**
+     * Consecutive offsets in one state.
+     *
+     * @param lastOffset inclusive
+     */
+    public record Range(long firstOffset, long lastOffset, RecordState state, int deliveryCount) {}
+
+    /** The number of offsets from the start offset on that are done: the lag does not count them (KIP-1226). */
+    public long done() {
+        return ranges.stream()
+                .filter(range -> range.state().isDone())
+                .mapToLong(range -> range.lastOffset() - range.firstOffset() + 1)
+                .sum();
+    }
+}
