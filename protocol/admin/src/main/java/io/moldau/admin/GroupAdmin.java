@@ -1,5 +1,6 @@
 package io.moldau.admin;
 
+import java.util.TreeMap;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.TopicPartition;
 import java.util.Collection;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Administers the consumer groups of a cluster. Futures fail as described in {@link Admin}; a request that fails
+ * Administers the groups of a cluster. Futures fail as described in {@link Admin}; a request that fails
  * because a coordinator is moving is retried until the timeout.
  */
 public interface GroupAdmin {
@@ -19,16 +20,27 @@ public interface GroupAdmin {
     /** The groups that one broker coordinates. */
     CompletableFuture<List<GroupListing>> list(int broker);
 
-    /** One group of either type with its members; its state is {@link GroupListing#DEAD} if it does not exist. */
+    /** One group of any type with its members; its state is {@link GroupListing#DEAD} if it does not exist. */
     CompletableFuture<GroupDescription> describe(String group);
 
-    /** The committed offset of the group in each partition that has one; empty for an unknown group. */
+    /** The committed offset of the group in each partition that has one; empty for an unknown group and a share group. */
     CompletableFuture<Map<TopicPartition, Long>> committed(String group);
 
-    /** The committed offsets of many groups, by name. A group whose offsets ACLs hide is absent. */
+    /** The committed offsets of a listed group, or its start offsets if it is a share group. */
+    default CompletableFuture<Map<TopicPartition, Long>> offsets(GroupListing group) {
+        return !group.isShare()
+                ? committed(group.group())
+                : shares().offsets(group.group()).thenApply(found -> {
+                    Map<TopicPartition, Long> starts = new TreeMap<>();
+                    found.forEach((partition, offset) -> starts.put(partition, offset.startOffset()));
+                    return starts;
+                });
+    }
+
+    /** The {@link #offsets} of many groups, by name. A group whose offsets ACLs hide is absent. */
     default CompletableFuture<Map<String, Map<TopicPartition, Long>>> committedBy(Collection<GroupListing> groups) {
         return Futures.union(groups.stream()
-                .map(listed -> Futures.ifPermitted(committed(listed.group()))
+                .map(listed -> Futures.ifPermitted(offsets(listed))
                         .thenApply(found -> found.map(offsets -> Map.of(listed.group(), offsets))
                                 .orElse(Map.of())))
                 .toList());
@@ -56,4 +68,9 @@ public interface GroupAdmin {
 
     /** Deletes a group without members, and its committed offsets. */
     CompletableFuture<Void> delete(String group);
+
+    /** What only share groups have. */
+    default ShareGroupAdmin shares() {
+        throw new UnsupportedOperationException("this implementation does not know share groups");
+    }
 }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of either type, and its members.
+ * A group of any type, and its members.
  *
  * @param protocol the assignor, or another protocol that the members of a classic group agreed on; empty for a classic
  *     group without members
@@ -33,9 +33,12 @@ public record GroupDescription(
 
     /**
      * The members that a reconciliation waits for: those with partitions to release, or else those that have not
-     * heard of their target. Empty for a classic group.
+     * heard of their target. Empty for a classic group and a share group.
      */
     public List<MemberDescription> heldUpBy() {
+        if (listing.isShare()) {
+            return List.of();
+        }
         List<MemberDescription> owners = those(status -> !status.unreleased().isEmpty());
         return owners.isEmpty()
                 ? those(status -> status.progress() == Progress.BEHIND || status.progress() == Progress.AWAY)
@@ -49,7 +52,7 @@ public record GroupDescription(
     }
 
     /**
-     * The epochs of a group of the consumer protocol.
+     * The epochs of a group of the consumer protocol, or of a share group.
      *
      * @param group grows when members, their subscriptions or their topics change
      * @param target the group's epoch for which the target was computed; lower while the group is {@code Assigning}

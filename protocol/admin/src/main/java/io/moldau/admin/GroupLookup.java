@@ -1,5 +1,8 @@
 package io.moldau.admin;
 
+import io.moldau.protocol.api.MemberStatus;
+import io.moldau.protocol.message.ShareGroupDescribeResponse;
+import io.moldau.protocol.message.ShareGroupDescribeRequest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.moldau.admin.GroupDescription.Epochs;
@@ -16,13 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks a coordinator for a group. Each type has its own request, to which a group of the other type does not exist. */
+/** Asks a coordinator for a group. Each type has its own request, to which a group of another type does not exist. */
 record GroupLookup(RequestRouter router, int coordinator, String group) {
 
     CompletableFuture<GroupDescription> describe() {
         return asConsumerGroup()
                 .thenCompose(found -> found.isPresent() ? completedFuture(found) : asClassicGroup())
-                // A classic group may have converted between the two requests.
+                .thenCompose(found -> found.isPresent() ? completedFuture(found) : asShareGroup())
+                // A classic group may have converted between the first two requests.
                 .thenCompose(found -> found.isPresent() ? completedFuture(found) : asConsumerGroup())
                 .thenApply(found -> found.orElseGet(() -> new GroupDescription(
                         new GroupListing(group, GroupListing.DEAD, "", GroupListing.CLASSIC, coordinator),
@@ -39,11 +43,43 @@ record GroupLookup(RequestRouter router, int coordinator, String group) {
                         request.apiKey().highestVersion(),
                         ConsumerGroupDescribeResponse.class,
                         answer -> description(answer.groups().get(0)))
-                // Either the broker does not list the request, or it refuses it as Kafka 3.9 does.
-                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof ApiException refused
-                                && refused.error() == ErrorCode.UNSUPPORTED_VERSION
-                        ? completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(GroupLookup::noneIfUnsupported);
+    }
+
+    /** Either the broker does not list the request, or it refuses it as Kafka 3.9 does. */
+    private static CompletableFuture<Optional<GroupDescription>> noneIfUnsupported(Throwable failure) {
+        return Futures.unwrap(failure) instanceof ApiException refused && refused.error() == ErrorCode.UNSUPPORTED_VERSION
+                ? completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    private CompletableFuture<Optional<GroupDescription>> asShareGroup() {
+        ShareGroupDescribeRequest request = new ShareGroupDescribeRequest(List.of(group), false);
+        return router.sendToBroker(
+                        coordinator,
+                        request,
+                        request.apiKey().highestVersion(),
+                        ShareGroupDescribeResponse.class,
+                        answer -> description(answer.groups().get(0)))
+                .exceptionallyCompose(GroupLookup::noneIfUnsupported);
+    }
+
+    private Optional<GroupDescription> description(ShareGroupDescribeResponse.DescribedGroup found) {
+        if (found.errorCode() == ErrorCode.GROUP_ID_NOT_FOUND.code()) {
+            return Optional.empty();
+        }
+        ResponseErrors.check(found.errorCode(), found.errorMessage());
+        return Optional.of(new GroupDescription(
+                new GroupListing(group, found.groupState(), GroupListing.SHARE, GroupListing.SHARE, coordinator),
+                found.assignorName(),
+                found.members().stream()
+                        .map(member -> {
+                            MemberStatus status = DescribedMembers.status(member, found.assignmentEpoch());
+                            return new MemberDescription(
+                                    member.memberId(), null, member.clientId(), member.clientHost(), status.target(), status);
+                        })
+                        .toList(),
+                new Epochs(found.groupEpoch(), found.assignmentEpoch())));
     }
 
     private Optional<GroupDescription> description(ConsumerGroupDescribeResponse.DescribedGroup found) {

@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the coordinator knows of a member of a group of the consumer protocol (KIP-848), besides the partitions that it
+ * What the coordinator knows of a member of a group of the consumer protocol (KIP-848) or a share group, besides the partitions that it
  * owns.
  *
  * @param epoch of the last target that the member has reached; -2 while a static member is away

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the members in a response to ConsumerGroupDescribe, for the admin library and the relations alike. */
+/** Interprets the members in a response to ConsumerGroupDescribe or ShareGroupDescribe, for the admin library and the relations alike. */
 public final class DescribedMembers {
 
     private static final int AWAY_EPOCH = -2;
@@ -53,6 +53,22 @@ public final class DescribedMembers {
                 target,
                 unreleased,
                 progress);
+    }
+
+    /** The status of a member of a share group. It has nothing to release, so its target is what it is assigned. */
+    public static MemberStatus status(ShareGroupDescribeResponse.Member member, int targetEpoch) {
+        return new MemberStatus(
+                member.memberEpoch(),
+                false,
+                orNull(member.rackId()),
+                member.subscribedTopicNames().stream().sorted().toList(),
+                null,
+                member.assignment().topicPartitions().stream()
+                        .flatMap(topic -> topic.partitions().stream().map(number -> new TopicPartition(topic.topicName(), number)))
+                        .sorted()
+                        .toList(),
+                List.of(),
+                member.memberEpoch() < targetEpoch ? Progress.BEHIND : Progress.SETTLED);
     }
 
     /** Brokers send both null and an empty text for none. */

@@ -13,7 +13,7 @@ public record GroupRow(
         int members,
         @Nullable Integer targetEpoch) {
     public static final View<GroupRow> VIEW = View.<GroupRow>named(
-                    "groups", "A group that has members or committed offsets")
+                    "groups", "A group that has members or committed offsets, or a share group")
             .text("group_id", "The name of the group", GroupRow::group)
             .integer("broker", "Its coordinator", GroupRow::coordinator)
             .text(
@@ -24,13 +24,13 @@ public record GroupRow(
             .text("protocol", "The assignor; of a classic group only while it is stable", GroupRow::protocol)
             .integer(
                     "generation",
-                    "Grows with each rebalance; the epoch of a group of the type consumer",
+                    "Grows with each rebalance; the epoch of a group of the type consumer or share",
                     GroupRow::generation)
             .integer("members", "How many members it has", GroupRow::members)
             .text(
                     "type",
-                    "classic, or consumer for the protocol of KIP-848",
-                    row -> row.targetEpoch == null ? "classic" : "consumer")
+                    "classic, consumer for the protocol of KIP-848, or share",
+                    row -> row.targetEpoch == null ? "classic" : row.protocolType.equals("share") ? "share" : "consumer")
             .integer(
                     "target_epoch",
                     "The epoch for which the targets are computed; null in a classic group",

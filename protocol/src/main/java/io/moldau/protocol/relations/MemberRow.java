@@ -13,7 +13,8 @@ public record MemberRow(
         String clientId,
         String host,
         List<TopicPartition> assignment,
-        @Nullable MemberStatus status) {
+        @Nullable MemberStatus status,
+        boolean isShare) {
     public static final View<MemberRow> VIEW = View.<MemberRow>named("members", "A member of a group")
             .text("group_id", "The name of the group", MemberRow::group)
             .text("member_id", "Its id in the group", MemberRow::memberId)
@@ -24,7 +25,7 @@ public record MemberRow(
                     "partitions",
                     "How many partitions it owns; 0 during a classic rebalance",
                     row -> row.assignment.size())
-            .text("type", "The protocol that it speaks: classic or consumer", MemberRow::type)
+            .text("type", "The protocol that it speaks: classic, consumer or share", MemberRow::type)
             .integer(
                     "epoch",
                     "Its epoch. Null in a classic group, like the further columns",
@@ -44,8 +45,17 @@ public record MemberRow(
                     "How many partitions it owns beyond its target",
                     ofStatus(status -> status.unreleased().size()));
 
+    /** A member of a group that is no share group. */
+    public MemberRow(String group, String memberId, @Nullable String instanceId, String clientId, String host,
+            List<TopicPartition> assignment, @Nullable MemberStatus status) {
+        this(group, memberId, instanceId, clientId, host, assignment, status, false);
+    }
+
     /** The protocol that the member speaks; null if the broker does not say. */
     public @Nullable String type() {
+        if (isShare) {
+            return "share";
+        }
         Boolean isClassic = status == null ? Boolean.TRUE : status.isClassic();
         return isClassic == null ? null : isClassic ? "classic" : "consumer";
     }
