@@ -1,5 +1,9 @@
 package io.moldau.cli;
 
+import io.moldau.admin.ShareDeliveries;
+import io.moldau.admin.ShareOffset;
+import io.moldau.admin.ShareGroupAdmin;
+import java.util.Set;
 import io.moldau.admin.GroupAdmin;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.Epochs;
@@ -24,6 +28,11 @@ public final class FakeGroups implements GroupAdmin {
 
     private final Map<String, Epochs> epochs = new TreeMap<>();
 
+    private final Map<String, Map<TopicPartition, ShareOffset>> shareOffsets = new TreeMap<>();
+
+    /** What the leaders are delivering, to whichever share group. */
+    public final Map<TopicPartition, ShareDeliveries> deliveries = new TreeMap<>();
+
     /** The brokers that do not answer. */
     public final SortedMap<Integer, String> missing = new TreeMap<>();
 
@@ -38,6 +47,12 @@ public final class FakeGroups implements GroupAdmin {
     public FakeGroups reconciling(String name, Epochs itsEpochs, MemberDescription... those) {
         epochs.put(name, itsEpochs);
         return group(name, those);
+    }
+
+    /** Adds a share group, and returns its offsets. */
+    public Map<TopicPartition, ShareOffset> share(String name, MemberDescription... those) {
+        reconciling(name, new Epochs(2, 2), those);
+        return shareOffsets.computeIfAbsent(name, any -> new TreeMap<>());
     }
 
     public Map<TopicPartition, Long> offsets(String group) {
@@ -63,6 +78,10 @@ public final class FakeGroups implements GroupAdmin {
     }
 
     private GroupListing listing(String group) {
+        if (shareOffsets.containsKey(group)) {
+            String state = members.getOrDefault(group, List.of()).isEmpty() ? GroupListing.EMPTY : "Stable";
+            return new GroupListing(group, state, GroupListing.SHARE, GroupListing.SHARE, 1);
+        }
         if (epochs.containsKey(group)) {
             return new GroupListing(group, "Reconciling", "consumer", GroupListing.CONSUMER, 1);
         }
@@ -113,5 +132,39 @@ public final class FakeGroups implements GroupAdmin {
         members.remove(group);
         offsets.remove(group);
         return CompletableFuture.runAsync(() -> {}, Runnable::run);
+    }
+
+    @Override
+    public ShareGroupAdmin shares() {
+        return new Shares();
+    }
+
+    private final class Shares implements ShareGroupAdmin {
+        @Override
+        public CompletableFuture<Map<TopicPartition, ShareOffset>> offsets(String group) {
+            return CompletableFuture.completedFuture(shareOffsets.getOrDefault(group, Map.of()));
+        }
+
+        @Override
+        public CompletableFuture<Void> alterOffsets(String group, Map<TopicPartition, Long> startOffsets) {
+            Map<TopicPartition, ShareOffset> stored = share(group);
+            startOffsets.forEach((partition, offset) -> stored.put(partition, new ShareOffset(offset, null)));
+            return CompletableFuture.allOf();
+        }
+
+        @Override
+        public CompletableFuture<Map<String, ApiException>> deleteOffsets(String group, Collection<String> topics) {
+            if (!members.getOrDefault(group, List.of()).isEmpty()) {
+                return CompletableFuture.failedFuture(new ApiException(ErrorCode.NON_EMPTY_GROUP));
+            }
+            share(group).keySet().removeIf(partition -> topics.contains(partition.topic()));
+            return CompletableFuture.completedFuture(Map.of());
+        }
+
+        @Override
+        public CompletableFuture<PartialResult<Map<TopicPartition, ShareDeliveries>>> deliveries(
+                String group, Set<TopicPartition> partitions) {
+            return CompletableFuture.completedFuture(PartialResult.complete(deliveries));
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.moldau.report;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupListing;
-import io.moldau.admin.LogAdmin;
+
 import io.moldau.admin.PartialResult;
 import io.moldau.protocol.api.TopicPartition;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The lag of a group in the partitions in which it has committed offsets.
+ * The lag of a group in the partitions in which it has committed offsets, or start offsets if it is a share group.
  *
  * @param hidden whether ACLs hide its offsets; it then has no partitions
  */
@@ -34,7 +34,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
 
     /** Asks for the lag of several groups, as of {@code now}; cheaper than one lookup per group. */
     public static PartialResult<List<GroupLag>> of(Admin admin, PartialResult<List<GroupListing>> groups, Instant now) {
-        return of(admin.logs(), groups, Futures.await(admin.groups().committedBy(groups.found())), now);
+        return of(admin, groups, Futures.await(admin.groups().committedBy(groups.found())), now);
     }
 
     /** Asks for the groups that have committed offsets in a topic, each with its lag in that topic alone. */
@@ -47,9 +47,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
                         inTopic.computeIfAbsent(group, any -> new TreeMap<>()).put(partition, offset);
                     }
                 }));
-        return of(
-                admin.logs(),
-                groups.map(all -> all.stream()
+        return of(admin, groups.map(all -> all.stream()
                         .filter(each -> inTopic.containsKey(each.group()))
                         .toList()),
                 inTopic,
@@ -57,19 +55,15 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
     }
 
     private static PartialResult<List<GroupLag>> of(
-            LogAdmin logs,
-            PartialResult<List<GroupListing>> groups,
+            Admin admin, PartialResult<List<GroupListing>> groups,
             Map<String, Map<TopicPartition, Long>> byGroup,
             Instant now) {
-        List<Map<TopicPartition, Long>> committed = groups.found().stream()
-                .map(each -> byGroup.getOrDefault(each.group(), Map.of()))
-                .toList();
         Set<TopicPartition> partitions = new TreeSet<>();
-        committed.forEach(offsets -> partitions.addAll(offsets.keySet()));
+        byGroup.values().forEach(offsets -> partitions.addAll(offsets.keySet()));
         // One lookup for all groups: a leader that hangs causes only one wait.
-        return groups.with(LogRange.of(logs, partitions), (listings, range) -> {
+        return groups.with(LogRange.of(admin.logs(), partitions), (listings, range) -> {
             List<List<PartitionLag>> lags =
-                    forEach(committed, offsets -> PartitionLag.of(logs, range, offsets.keySet(), offsets, now));
+                    forEach(listings, group -> lags(admin, group, byGroup.getOrDefault(group.group(), Map.of()), range, now));
             List<GroupLag> joined = new ArrayList<>(listings.size());
             for (int i = 0; i < listings.size(); i++) {
                 GroupListing group = listings.get(i);
@@ -77,6 +71,14 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions, boolea
             }
             return joined;
         });
+    }
+
+    private static CompletableFuture<List<PartitionLag>> lags(
+            Admin admin, GroupListing group, Map<TopicPartition, Long> offsets, LogRange range, Instant now) {
+        return group.isShare() && !offsets.isEmpty()
+                ? admin.groups().shares().offsets(group.group())
+                        .thenCompose(shares -> PartitionLag.ofShares(admin.logs(), range, offsets.keySet(), shares, now))
+                : PartitionLag.of(admin.logs(), range, offsets.keySet(), offsets, now);
     }
 
     private static <T, R> List<R> forEach(List<T> all, Function<T, CompletableFuture<R>> request) {

@@ -1,5 +1,7 @@
 package io.moldau.report;
 
+import java.util.Iterator;
+import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
@@ -23,13 +25,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group, its members, and its lag in each partition that it has committed or that a member reads.
  *
- * @param owners the member that each assigned partition belongs to
+ * @param owners the member that each assigned partition belongs to; empty for a share group
+ * @param queue null unless it is a share group
  */
 public record GroupReport(
-        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners) {
+        GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners, @Nullable QueueReport queue) {
+    /** The report on a group that is no share group. */
+    public GroupReport(GroupDescription group, PartialResult<List<PartitionLag>> lags, Map<TopicPartition, MemberDescription> owners) {
+        this(group, lags, owners, null);
+    }
+
 
     /** Asks for the lag of a group, as of {@code now}. */
     public static GroupReport of(Admin admin, GroupDescription group, Instant now) {
+        if (group.listing().isShare()) {
+            return ofShareGroup(admin, group, now);
+        }
         return of(
                 admin,
                 group,
@@ -37,7 +48,20 @@ public record GroupReport(
                         .map(range -> Futures.await(PartitionLag.of(admin.logs(), range, all, committed, now))));
     }
 
-    /** Asks for the lag in records alone, which needs no permission to read them. */
+    private static GroupReport ofShareGroup(Admin admin, GroupDescription group, Instant now) {
+        String name = group.listing().group();
+        Map<TopicPartition, ShareOffset> offsets = Futures.await(admin.groups().shares().offsets(name));
+        Set<TopicPartition> all = new TreeSet<>(offsets.keySet());
+        group.members().forEach(member -> all.addAll(member.assignment()));
+        var asked = admin.groups().shares().deliveries(name, all);
+        PartialResult<List<PartitionLag>> lags = LogRange.of(admin.logs(), all)
+                .map(range -> Futures.await(PartitionLag.ofShares(admin.logs(), range, all, offsets, now)));
+        var deliveries = Futures.await(asked);
+        return new GroupReport(
+                group, lags.with(deliveries, (found, any) -> found), Map.of(), new QueueReport(group, deliveries.found()));
+    }
+
+    /** Asks for the lag of a consumer group in records alone, which needs no permission to read them. */
     public static GroupReport inRecords(Admin admin, GroupDescription group) {
         return of(
                 admin,
@@ -121,12 +145,25 @@ public record GroupReport(
                         each.clientId(),
                         each.host(),
                         each.assignment(),
-                        each.status()))
+                        each.status(), group.listing().isShare()))
                 .toList();
     }
 
     /** One row for each partition. */
     public Listing partitions() {
+        return queue == null ? committedPartitions() : sharedPartitions(queue);
+    }
+
+    private Listing sharedPartitions(QueueReport of) {
+        Listing partitions = new Listing("topic", "partition", "start_offset", "end", "lag", "lag_seconds", "locks");
+        for (PartitionLag lag : lags.found()) {
+            TopicPartition id = lag.partition();
+            partitions.row(id.topic(), id.partition(), lag.committed(), lag.end(), lag.lag(), lag.lagSeconds(), of.locks(id));
+        }
+        return partitions;
+    }
+
+    private Listing committedPartitions() {
         Listing partitions = new Listing("topic", "partition", "committed", "end", "lag", "lag_seconds", "member");
         for (PartitionLag lag : lags.found()) {
             TopicPartition partition = lag.partition();
@@ -143,7 +180,7 @@ public record GroupReport(
         return partitions;
     }
 
-    /** Whether the group has a committed offset. */
+    /** Whether the group has a committed offset, or a start offset. */
     public boolean hasCommitted() {
         return lags.found().stream().anyMatch(lag -> lag.committed() != null);
     }
@@ -161,7 +198,13 @@ public record GroupReport(
                 withStatuses(members())
                         .with("unreleased", memberRows(), MemberRow.ofStatus(MemberStatus::unreleased))
                         .maps());
-        document.put("partitions", partitions().maps());
+        // Programs find the fields of other groups in a share group as well.
+        List<Map<String, @Nullable Object>> partitions = committedPartitions().maps();
+        if (queue != null) {
+            Iterator<Map<String, @Nullable Object>> shared = sharedPartitions(queue).maps().iterator();
+            partitions.forEach(each -> each.putAll(shared.next()));
+        }
+        document.put("partitions", partitions);
         document.put("missing", ClusterReport.missing(lags).maps());
         Epochs epochs = group.epochs();
         document.put("type", type(group.listing()));
@@ -170,6 +213,9 @@ public record GroupReport(
         document.put(
                 "held_up_by",
                 group.heldUpBy().stream().map(MemberDescription::memberId).toList());
+        if (queue != null) {
+            document.put("oldest", queue.oldest().maps());
+        }
         return document;
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.report;
 
+import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.LogAdmin;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lag of a group in one partition.
  *
- * @param committed the committed offset; null when the group has none
+ * @param committed the committed offset, or the start offset of a share group; null when the group has none
  * @param end the log end offset; null when the partition was deleted or has no leader that answers
- * @param lag records between the two, at least 0; null when either is unknown
+ * @param lag records between the two, at least 0, without those that a share group is done with; null when either is unknown
  * @param lagSeconds the age of the first record after the committed offset, at least 0; null when that is unknown
  */
 public record PartitionLag(
@@ -55,6 +56,25 @@ public record PartitionLag(
                 .thenApply(writtenMs -> partitions.stream()
                         .map(partition -> of(partition, committed, range.ends()).withAge(writtenMs.get(partition), now))
                         .toList());
+    }
+
+    /** Looks up the lag of a share group in logs whose range is known already. */
+    static CompletableFuture<List<PartitionLag>> ofShares(
+            LogAdmin logs,
+            LogRange range,
+            Collection<TopicPartition> partitions,
+            Map<TopicPartition, ShareOffset> offsets,
+            Instant now) {
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        offsets.forEach((partition, offset) -> starts.put(partition, offset.startOffset()));
+        return of(logs, range, partitions, starts, now)
+                .thenApply(lags -> lags.stream().map(lag -> lag.as(offsets.get(lag.partition()))).toList());
+    }
+
+    /** Only the coordinator knows how many records after the start offset are done. */
+    private PartitionLag as(@Nullable ShareOffset offset) {
+        Long left = offset == null ? null : offset.lag();
+        return new PartitionLag(partition, committed, end, left, left == null || left == 0 ? left : lagSeconds);
     }
 
     /** The lag in records alone. */

@@ -1,5 +1,6 @@
 package io.moldau.cli.group;
 
+import io.moldau.report.QueueReport;
 import io.moldau.admin.Admin;
 import io.moldau.admin.GroupDescription;
 import io.moldau.admin.GroupDescription.Epochs;
@@ -29,11 +30,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows the members of a group and its lag in each partition.",
             "LAG counts the records after the committed offset, LAG-SECONDS is the age of the first of them.",
-            "A group of the type consumer also has epochs, each member's target, and the members that it waits for."
+            "A group of the type consumer also has epochs, each member's target, and the members that it waits for.",
+            "A share group has start offsets, LAG counts the records that it is not done with, and LOCKS those that members hold."
+                    + " A sentence says which record holds each partition up, and why."
         })
 public final class GroupDescribe extends AdminCommand {
 
     private static final int MAX_HOLDERS = 5;
+    private static final int MAX_OLDEST = 20;
 
     @Parameters(paramLabel = "<group>", description = "Name of the group")
     private String name = "";
@@ -72,14 +76,28 @@ public final class GroupDescribe extends AdminCommand {
         if (size > 0) {
             out.println();
         }
-        if (size > 0 && group.epochs() != null) {
+        QueueReport queue = report.queue();
+        if (size > 0 && group.epochs() != null && queue == null) {
             report.statuses().print(Format.TEXT, out);
             printHolders(group.heldUpBy(), out);
             out.println();
         }
         report.partitions().print(Format.TEXT, out);
         if (!report.hasCommitted()) {
-            out.println("The group has not committed any offset.");
+            out.println(queue == null ? "The group has not committed any offset." : "The group has not begun in any partition.");
+        }
+        if (queue != null) {
+            printOldest(queue.explanations(), out);
+        }
+    }
+
+    private static void printOldest(List<String> explanations, PrintStream out) {
+        if (!explanations.isEmpty()) {
+            out.println();
+        }
+        explanations.stream().limit(MAX_OLDEST).map(Untrusted::visible).forEach(out::println);
+        if (explanations.size() > MAX_OLDEST) {
+            out.println(explanations.size() + " partitions have records in flight; --format json shows all.");
         }
     }
 
@@ -89,7 +107,7 @@ public final class GroupDescribe extends AdminCommand {
         if (epochs == null) {
             return name.isEmpty() ? "" : "protocol " + name + ", ";
         }
-        return "type consumer, " + (name.isEmpty() ? "" : "assignor " + name + ", ") + "epoch " + epochs.group()
+        return "type " + group.listing().type() + ", " + (name.isEmpty() ? "" : "assignor " + name + ", ") + "epoch " + epochs.group()
                 + ", target epoch " + epochs.target() + ", ";
     }
 

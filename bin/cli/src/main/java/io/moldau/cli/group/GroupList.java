@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code moldau group list}. */
 @Command(
         description = {
-            "Lists the consumer groups.",
-            "The table ends with TYPE if a group has the type consumer (KIP-848)."
+            "Lists the groups.",
+            "The table ends with TYPE if a group has the type consumer (KIP-848) or share (KIP-932)."
         })
 public final class GroupList extends AdminCommand {
 
@@ -29,7 +29,7 @@ public final class GroupList extends AdminCommand {
     private static final List<String> STATES =
             List.of("Empty", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling", "Stable", "Dead");
 
-    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER);
+    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER, GroupListing.SHARE);
 
     @Option(
             names = "--state",
@@ -38,7 +38,7 @@ public final class GroupList extends AdminCommand {
             description = "Only groups in these states; may be repeated")
     private List<String> states = List.of();
 
-    @Option(names = "--type", paramLabel = "<type>", description = "Only groups of this type: classic or consumer")
+    @Option(names = "--type", paramLabel = "<type>", description = "Only groups of this type: classic, consumer or share")
     private @Nullable String type;
 
     @Mixin
@@ -59,9 +59,9 @@ public final class GroupList extends AdminCommand {
                 .filter(group -> wanted.isEmpty() || wanted.contains(group.state()))
                 .filter(group -> types.isEmpty() || types.contains(GroupReport.type(group)))
                 .toList();
-        // Scripts count the columns of the table, so it has one more only where the consumer protocol is in use.
+        // Scripts count the columns of the table, so it has one more only where newer types are in use.
         boolean hasType = format.format() == Format.JSON
-                || shown.stream().anyMatch(group -> group.type().equals(GroupListing.CONSUMER));
+                || shown.stream().anyMatch(group -> !GroupReport.type(group).equals(GroupListing.CLASSIC));
         (hasType ? GroupReport.listWithTypes(shown) : GroupReport.list(shown)).print(format.format(), console.out());
         groups.checkComplete();
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code moldau group reset}. */
 @Command(
         description = {
-            "Resets the committed offsets of a group without members.",
+            "Resets the committed offsets of a group without members, or the start offsets of such a share group.",
             "Only shows the new offsets, unless --execute is given."
         })
 public final class GroupReset extends AdminCommand {
@@ -50,6 +50,9 @@ public final class GroupReset extends AdminCommand {
     @Option(names = "--shift-by", paramLabel = "<n>", description = "Move by this many offsets; backwards if negative")
     private @Nullable Long shiftBy;
 
+    @Option(names = "--share", description = "If the group does not exist, create it as a share group")
+    private boolean share;
+
     @Option(names = "--execute", description = "Commit the new offsets")
     private boolean execute;
 
@@ -67,8 +70,9 @@ public final class GroupReset extends AdminCommand {
     @Override
     protected void run(Admin admin, Console console) {
         ResetTarget target = target();
-        OffsetReset reset = OffsetReset.plan(admin, name, topics, target);
+        OffsetReset reset = share ? OffsetReset.planShare(admin, name, topics, target) : OffsetReset.plan(admin, name, topics, target);
         reset.warnings().forEach(console.err()::println);
+        reset.consequences().forEach(console.err()::println);
         if (execute) {
             reset.commit(admin);
         }

@@ -128,8 +128,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             throw new Failure("choose either --group or --all-groups");
         }
         List<String> chosen = allGroups
-                ? Futures.await(admin.groups().list()).all().stream()
-                        .map(GroupListing::group)
+                ? Futures.await(admin.groups().list()).all().stream().filter(group -> !group.isShare()).map(GroupListing::group)
                         .toList()
                 : groups;
         if (action.delete) {
@@ -168,7 +167,7 @@ public final class KafkaConsumerGroups extends KafkaCommand {
             throw new Failure("--type " + type + " is not a list of these: classic, consumer");
         }
         List<GroupListing> wanted = found.stream()
-                .filter(group -> isIn(state, group.state()) && isIn(type, group.type()))
+                .filter(group -> !group.isShare() && isIn(state, group.state()) && isIn(type, group.type()))
                 .toList();
         if (state == null && type == null) {
             wanted.forEach(group -> out.println(Untrusted.visible(group.group())));
@@ -235,6 +234,10 @@ public final class KafkaConsumerGroups extends KafkaCommand {
     private boolean describe(Admin admin, String name, Console console) {
         GroupDescription group = Futures.await(admin.groups().describe(name));
         String shown = Untrusted.visible(name);
+        if (group.listing().isShare()) {
+            console.out().println("\nError: Group '" + shown + "' is a share group: use moldau group describe.");
+            return false;
+        }
         if (group.isDead()) {
             console.out().println("\nError: Consumer group '" + shown + "' does not exist.");
         } else if (group.members().isEmpty()) {

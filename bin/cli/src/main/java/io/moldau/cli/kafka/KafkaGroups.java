@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
 @Command(description = "Lists the groups of all types, with the options of Kafka's tool.")
 public final class KafkaGroups extends KafkaCommand {
 
-    /** Only Kafka 4 has groups of the last two. */
-    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER, "share", "streams");
+    /** Only Kafka 4 has groups of the last. */
+    private static final List<String> TYPES = List.of(GroupListing.CLASSIC, GroupListing.CONSUMER, GroupListing.SHARE, "streams");
 
     @SuppressWarnings("UnusedVariable") // the only action
     @Option(names = "--list", required = true, description = "Print the name, type and protocol of each group")
@@ -74,7 +74,7 @@ public final class KafkaGroups extends KafkaCommand {
         if (consumer) {
             return group.protocolType().isEmpty() || group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
         }
-        String wanted = share ? "share" : streams ? "streams" : type;
+        String wanted = share ? GroupListing.SHARE : streams ? "streams" : type;
         return (wanted == null || wanted.equalsIgnoreCase(group.type()))
                 && (protocol == null || protocol.equals(group.protocolType()));
     }

@@ -1,5 +1,6 @@
 package io.moldau.cli.kafka;
 
+import io.moldau.admin.GroupListing;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.UnreachableException;
@@ -136,7 +137,11 @@ final class OffsetOptions {
      */
     private List<NewOffset> reset(
             Admin admin, String group, @Nullable ResetTarget chosen, Map<TopicPartition, Long> planned) {
-        String state = Futures.await(admin.groups().describe(group)).listing().state();
+        GroupListing listing = Futures.await(admin.groups().describe(group)).listing();
+        if (listing.isShare()) {
+            throw new Failure("Group '" + group + "' is a share group: use moldau group reset.");
+        }
+        String state = listing.state();
         if (!state.equals("Empty") && !state.equals("Dead")) {
             throw new Failure("Assignments can only be reset if the group '" + group
                     + "' is inactive, but the current state is " + state + ".");

@@ -159,7 +159,7 @@ public final class LogAdopt extends AdminCommand {
             PartialResult<List<GroupListing>> groups =
                     Futures.await(admin.groups().list());
             for (GroupListing group : groups.found()) {
-                Futures.await(admin.groups().committed(group.group()))
+                Futures.await(admin.groups().offsets(group))
                         .forEach((partition, offset) -> committed
                                 .computeIfAbsent(partition, key -> new TreeMap<>())
                                 .put(group.group(), offset));

@@ -1,5 +1,6 @@
 package io.moldau.cli.top;
 
+import io.moldau.admin.ShareOffset;
 import io.moldau.admin.Admin;
 import io.moldau.admin.ClusterDescription;
 import io.moldau.admin.Futures;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param at when the ends were requested
  * @param ends of the logs that have a leader
- * @param committed offsets by group
+ * @param committed offsets by group; of a share group, those that leave its lag
  * @param missing an error message for each broker that did not answer
  */
 record Sample(
@@ -41,14 +42,28 @@ record Sample(
                 admin.logs().ends(partitions);
         PartialResult<List<GroupListing>> groups = Futures.await(admin.groups().list());
         Map<String, CompletableFuture<Map<TopicPartition, Long>>> requests = new TreeMap<>();
-        groups.found()
-                .forEach(group -> requests.put(group.group(), admin.groups().committed(group.group())));
+        groups.found().forEach(group -> requests.put(
+                group.group(),
+                group.isShare()
+                        ? admin.groups().shares().offsets(group.group()).thenCombine(ends, Sample::positions)
+                        : admin.groups().committed(group.group())));
         Map<String, Map<TopicPartition, Long>> committed = new TreeMap<>();
         requests.forEach((group, request) -> committed.put(group, Futures.await(request)));
         PartialResult<Map<TopicPartition, Long>> known = Futures.await(ends);
         SortedMap<Integer, String> missing = new TreeMap<>(groups.missing());
         missing.putAll(known.missing());
         return new Sample(at, cluster, known.found(), groups.found(), committed, missing);
+    }
+
+    private static Map<TopicPartition, Long> positions(
+            Map<TopicPartition, ShareOffset> offsets, PartialResult<Map<TopicPartition, Long>> ends) {
+        Map<TopicPartition, Long> positions = new TreeMap<>();
+        offsets.forEach((partition, offset) -> {
+            Long end = ends.found().get(partition);
+            Long lag = offset.lag();
+            positions.put(partition, end == null || lag == null ? offset.startOffset() : end - lag);
+        });
+        return positions;
     }
 
     /** The records that a group has not read yet; a partition without a leader does not count. */

@@ -1,5 +1,7 @@
 package io.moldau.report.action;
 
+import io.moldau.report.GroupReport;
+import io.moldau.admin.GroupListing;
 import io.moldau.admin.Admin;
 import io.moldau.admin.Futures;
 import io.moldau.admin.GroupDescription;
@@ -17,12 +19,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * New committed offsets for a group without members.
+ * New committed offsets, or start offsets, for a group without members.
  *
  * @param isNewGroup whether the group does not exist yet
  * @param offsets by partition
+ * @param isShare whether it is, or is to be, a share group
  */
-public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets) {
+public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets, boolean isShare) {
+    /** The reset of a group that is no share group. */
+    public OffsetReset(String group, boolean isNewGroup, List<NewOffset> offsets) {
+        this(group, isNewGroup, offsets, false);
+    }
+
 
     /**
      * The new offset of one partition.
@@ -45,24 +53,42 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
      */
     public static OffsetReset plan(Admin admin, String name, List<String> topics, ResetTarget target) {
         GroupDescription group = Futures.await(admin.groups().describe(name));
+        return plan(admin, group, topics, target, group.listing().isShare());
+    }
+
+    /**
+     * Like {@link #plan}, but a group that does not exist becomes a share group.
+     *
+     * @throws RefusalException also if the group has another type
+     */
+    public static OffsetReset planShare(Admin admin, String name, List<String> topics, ResetTarget target) {
+        GroupDescription group = Futures.await(admin.groups().describe(name));
+        if (!group.isDead() && !group.listing().isShare()) {
+            throw new RefusalException("group " + name + " has the type " + GroupReport.type(group.listing())
+                    + ": choose another name for a share group");
+        }
+        return plan(admin, group, topics, target, true);
+    }
+
+    private static OffsetReset plan(Admin admin, GroupDescription group, List<String> topics, ResetTarget target, boolean isShare) {
+        String name = group.listing().group();
         if (!group.members().isEmpty()) {
             throw GroupFinder.notEmpty(group);
         }
         if (group.isDead() && topics.isEmpty()) {
             throw GroupFinder.missing(admin, name);
         }
-        List<ResetRange> logs = logs(admin, name, topics);
+        List<ResetRange> logs = logs(admin, group.listing(), topics);
         Map<TopicPartition, Long> asked = target.offsets(logs, admin.logs());
         return new OffsetReset(
                 name,
                 group.isDead(),
                 logs.stream()
-                        .map(log -> new NewOffset(log, asked.getOrDefault(log.partition(), log.end())))
-                        .toList());
+                        .map(log -> new NewOffset(log, asked.getOrDefault(log.partition(), log.end()))).toList(), isShare);
     }
 
-    private static List<ResetRange> logs(Admin admin, String name, List<String> topics) {
-        Map<TopicPartition, Long> committed = Futures.await(admin.groups().committed(name));
+    private static List<ResetRange> logs(Admin admin, GroupListing group, List<String> topics) {
+        Map<TopicPartition, Long> committed = Futures.await(admin.groups().offsets(group));
         Collection<TopicPartition> partitions = new TreeSet<>(committed.keySet());
         if (!topics.isEmpty()) {
             partitions.clear();
@@ -71,7 +97,7 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
         }
         if (partitions.isEmpty()) {
             throw new RefusalException(
-                    "group " + name + " has no committed offsets: choose the partitions with --topic");
+                    "group " + group.group() + " has no " + (group.isShare() ? "start" : "committed") + " offsets: choose the partitions with --topic");
         }
         Map<TopicPartition, Long> starts =
                 Futures.await(admin.logs().starts(partitions)).all();
@@ -109,14 +135,22 @@ public record OffsetReset(String group, boolean isNewGroup, List<NewOffset> offs
                 .toList();
     }
 
+    /** What the reset means for records that a share group has had; empty for other groups. */
+    public List<String> consequences() {
+        return isShare && !isNewGroup
+                ? List.of("A share group gets every record from its new offset on, also those that it has accepted.")
+                : List.of();
+    }
+
     /** Commits the offsets. */
     public void commit(Admin admin) {
         Map<TopicPartition, Long> chosen = new TreeMap<>();
         offsets.forEach(each -> chosen.put(each.log().partition(), each.offset()));
         try {
-            Futures.await(admin.groups().commit(group, chosen));
+            Futures.await(isShare ? admin.groups().shares().alterOffsets(group, chosen) : admin.groups().commit(group, chosen));
         } catch (ApiException e) {
-            if (e.error() == ErrorCode.UNKNOWN_MEMBER_ID) { // a consumer has joined in the meantime
+            // A consumer has joined in the meantime.
+            if (e.error() == ErrorCode.UNKNOWN_MEMBER_ID || e.error() == ErrorCode.NON_EMPTY_GROUP) {
                 throw GroupFinder.notEmpty(GroupFinder.find(admin, group));
             }
             throw e;

@@ -25,6 +25,7 @@ record ResetAction(String group, List<String> topics, ResetTarget target, String
 
     private Outcome outcome(OffsetReset reset, String commits, String is) {
         List<String> notes = new ArrayList<>(reset.warnings());
+        notes.addAll(reset.consequences());
         if (reset.isNewGroup()) {
             notes.add("There " + is + " no group " + group + " yet.");
         }

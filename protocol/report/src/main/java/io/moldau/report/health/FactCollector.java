@@ -302,22 +302,23 @@ public final class FactCollector {
             for (GroupListing group : awaitOr(
                     "the groups of broker " + coordinator, admin.groups().list(coordinator), List.<GroupListing>of())) {
                 if (group.state().equals(GroupListing.EMPTY) || group.state().equals(GroupListing.DEAD)) {
-                    idle.add(idleGroup(group.group(), readable, now));
+                    idle.add(idleGroup(group, readable, now));
                 }
             }
         }
         return idle;
     }
 
-    private IdleGroup idleGroup(String group, Predicate<TopicPartition> readable, Instant now) {
+    private IdleGroup idleGroup(GroupListing listing, Predicate<TopicPartition> readable, Instant now) {
+        String group = listing.group();
         Map<TopicPartition, Long> committed = new TreeMap<>(awaitOr(
-                "the offsets of group " + group, admin.groups().committed(group), Map.<TopicPartition, Long>of()));
+                "the offsets of group " + group, admin.groups().offsets(listing), Map.<TopicPartition, Long>of()));
         committed.keySet().removeIf(readable.negate());
         Map<TopicPartition, Long> recent = awaitOr(
                 "the lag of group " + group,
                 admin.logs().offsetsAt(committed.keySet(), now.toEpochMilli() - RECENT_MS),
                 Map.of());
-        return new IdleGroup(group, PartitionLag.of(admin, committed.keySet(), committed, now), !recent.isEmpty());
+        return new IdleGroup(group, PartitionLag.of(admin, committed.keySet(), committed, now), !recent.isEmpty(), listing.isShare());
     }
 
     private static Map<String, ConfigValue> byKey(Collection<ConfigValue> values) {

@@ -85,8 +85,14 @@ public record Facts(
      *
      * @param lags in each partition with a committed offset
      * @param grows whether a record was written to one of them in the last minutes
+     * @param isShare whether it is a share group, whose offsets do not expire
      */
-    public record IdleGroup(String name, List<PartitionLag> lags, boolean grows) {}
+    public record IdleGroup(String name, List<PartitionLag> lags, boolean grows, boolean isShare) {
+        /** A group that is no share group. */
+        public IdleGroup(String name, List<PartitionLag> lags, boolean grows) {
+            this(name, lags, grows, false);
+        }
+    }
 
     /**
      * An out-of-sync follower, sampled twice.

@@ -7,7 +7,7 @@ import io.moldau.report.Untrusted;
 import io.moldau.report.health.Facts.IdleGroup;
 import java.time.Duration;
 
-/** Checks consumer groups without members. */
+/** Checks groups without members. */
 enum GroupCheck implements Check {
     ABANDONED_GROUP {
         @Override
@@ -30,7 +30,7 @@ enum GroupCheck implements Check {
             long keptSeconds =
                     60 * facts.settings().ofAnyBroker("offsets.retention.minutes", DEFAULT_RETENTION_MINUTES);
             long waiting = waitingSeconds(group);
-            if (waiting * 100 > keptSeconds * EXPIRING_PERCENT) {
+            if (!group.isShare() && waiting * 100 > keptSeconds * EXPIRING_PERCENT) {
                 findings.add(
                         RISK,
                         "group " + group.name() + " has had no members for up to " + text(waiting)
