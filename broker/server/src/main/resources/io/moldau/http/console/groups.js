@@ -1,4 +1,4 @@
-// Consumer groups, and how far they are behind.
+// Groups, and how far they are behind.
 import { h } from '/lib/preact.js'
 import { resetGroup } from '/actions.js'
 import { read } from '/api.js'
@@ -67,8 +67,29 @@ const Targets = ({ group }) => group.type === 'consumer' && group.members.length
   ]
 })
 
-const protocol = group => group.type === 'consumer'
-  ? `Type consumer, assignor ${group.protocol}, epoch ${group.epoch}, target epoch ${group.target_epoch}`
+const awaitedBy = row => ({
+  acquired: `${row.member} (${row.host ? `client ${row.client} at ${row.host}` : 'not in the group'})`,
+  available: row.left_ms === null ? 'a member to fetch it' : 'the end of its back-off',
+  archiving: 'its dead letter'
+})[row.state] ?? 'the coordinator to store it'
+
+const Oldest = ({ group }) => group.oldest?.length > 0 && h(Table, {
+  caption: 'Oldest records in flight',
+  search: 'Search records in flight',
+  rows: group.oldest,
+  id: row => `${row.topic}-${row.partition}`,
+  columns: [
+    text('Topic', 'topic', topic => link('topics', topic)),
+    number('Partition', 'partition'),
+    number('Offset', 'offset'),
+    number('Deliveries', 'deliveries'),
+    { name: 'Waits for', value: awaitedBy },
+    number('For', 'for_ms', ms => duration(Math.floor(ms / 1000)))
+  ]
+})
+
+const protocol = group => group.type !== 'classic'
+  ? `Type ${group.type}, assignor ${group.protocol}, epoch ${group.epoch}, target epoch ${group.target_epoch}`
   : 'Type classic' + (group.protocol && `, protocol ${group.protocol}`)
 
 const lag = group => sum(group.partitions, row => row.lag)
@@ -91,21 +112,23 @@ const one = group => [
     ['Behind by', duration(behind(group))],
     ['Coordinator', link('brokers', group.coordinator, `broker ${group.coordinator}`)]
   ] }),
-  h(History, { of: { group: group.group }, now: { lag: lag(group) } }),
+  group.type === 'share' ? h(Oldest, { group }) : h(History, { of: { group: group.group }, now: { lag: lag(group) } }),
   h(Table, {
     caption: 'Partitions',
     search: 'Search partitions',
     rows: group.partitions,
     id: row => `${row.topic}-${row.partition}`,
-    empty: h(Notice, { title: 'The group has not committed any offset' }, 'Its lag is known from its first commit on.'),
+    empty: group.type === 'share'
+      ? h(Notice, { title: 'The group has not begun in any partition' }, 'Its lag is known from its first fetch on.')
+      : h(Notice, { title: 'The group has not committed any offset' }, 'Its lag is known from its first commit on.'),
     columns: [
       text('Topic', 'topic', topic => link('topics', topic)),
       number('Partition', 'partition'),
-      number('Committed', 'committed'),
+      number(group.type === 'share' ? 'Start offset' : 'Committed', 'committed'),
       number('End', 'end'),
       number('Lag', 'lag'),
       number('Behind by', 'lag_seconds', duration),
-      text('Member', 'member')
+      group.type === 'share' ? number('Locks', 'locks') : text('Member', 'member')
     ]
   }),
   h(Table, {
