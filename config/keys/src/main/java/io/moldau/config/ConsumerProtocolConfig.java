@@ -50,11 +50,11 @@ public record ConsumerProtocolConfig(
     }
 
     /** With heartbeats as rare as the session timeout, every member would expire. */
-    private static int inTime(int heartbeatMs, int sessionMs) {
+    static int inTime(int heartbeatMs, int sessionMs) {
         return heartbeatMs < sessionMs ? heartbeatMs : Math.max(1, sessionMs / 3);
     }
 
-    /** What is wrong with a broker's keys of this protocol. None of it prevents a start. */
+    /** What is wrong with a broker's keys of this protocol and of share groups. None of it prevents a start. */
     static List<String> warnings(Settings broker) {
         Stream<String> lacking = broker.getList("group.consumer.assignors").stream()
                 .filter(name -> !ASSIGNORS.contains(assignorName(name)))

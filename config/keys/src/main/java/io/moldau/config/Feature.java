@@ -28,6 +28,9 @@ public record Feature(String name, int highest) {
     /** The consumer protocol of groups (KIP-848). */
     public static final Feature GROUPS = named("group.version").orElseThrow();
 
+    /** Share groups (KIP-932). */
+    public static final Feature SHARE = named("share.version").orElseThrow();
+
     /** Tiered storage. */
     public static final Feature REMOTE = named("remote.version").orElseThrow();
 

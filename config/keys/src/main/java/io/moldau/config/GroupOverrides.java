@@ -3,6 +3,8 @@ package io.moldau.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules for the settings of one group, within the bounds that a broker has for them. */
@@ -14,6 +16,11 @@ public final class GroupOverrides {
 
     /** The prefix of the broker's key for a key of groups. */
     private static final String OF_BROKER = "group.";
+
+    /** The prefixes of the keys for the types of groups that have heartbeats and sessions. */
+    private static final List<String> TYPES = List.of("consumer.", "share.");
+
+    private static final Pattern DEAD_LETTER_TOPIC = Pattern.compile("(?!__|\\.\\.?$)[a-zA-Z0-9._-]{0,249}");
 
     private GroupOverrides() {}
 
@@ -29,25 +36,55 @@ public final class GroupOverrides {
             return Optional.of(whyUnknown(name));
         }
         try {
-            int ms = (Integer) key.parse(value);
-            return outOfBounds(name, ms, broker).map(rule -> key.show(value) + ": " + rule);
+            return brokenRule(key, key.parse(value), broker).map(rule -> key.show(value) + ": " + rule);
         } catch (IllegalArgumentException e) {
             return Optional.of(key.show(value) + ": " + e.getMessage());
         }
     }
 
+    private static Optional<String> brokenRule(ConfigKey key, Object value, Settings broker) {
+        if (isBounded(key)) {
+            return outOfBounds(key.name(), (Integer) value, broker);
+        } else if (key.name().equals(ShareSettings.START)
+                && ShareSettings.Start.parse(value.toString()).isEmpty()) {
+            return Optional.of("the duration must be in ISO 8601 and not negative, as in by_duration:P1DT2H");
+        } else if (key.name().equals(ShareSettings.DEAD_LETTERS)
+                && !DEAD_LETTER_TOPIC.matcher(value.toString()).matches()) {
+            return Optional.of("must be empty, or a topic's name that does not begin with __");
+        }
+        return Optional.empty();
+    }
+
+    /** A broker has a lowest and a highest value for each key whose default it gives. */
+    private static boolean isBounded(ConfigKey key) {
+        return !key.fallbacks().isEmpty();
+    }
+
     /** Why groups have no key of this name. */
     public static String whyUnknown(String name) {
-        if (name.startsWith("share.") || name.startsWith("streams.")) {
-            return name + " is a key of " + (name.startsWith("share.") ? "share" : "Streams")
-                    + " groups, which Moldau does not have";
+        if (name.startsWith("streams.")) {
+            return name + " is a key of Streams groups, which Moldau does not have";
         }
-        return "groups have no key " + name + ", only " + ASSIGNMENT + ", " + HEARTBEAT + " and " + SESSION;
+        return "groups have no key " + name
+                + KeyTable.group()
+                        .nearest(name)
+                        .map(similar -> "; did you mean " + similar + "?")
+                        .orElseGet(() -> KeyTable.group().keys().stream()
+                                .map(ConfigKey::name)
+                                .collect(Collectors.joining(", ", ", only ", "")));
     }
 
     /** The contradictions between settings of a group that are each valid. */
     public static List<String> contradictionsIn(Map<String, String> overrides, Settings broker) {
-        return tooRare(settings(overrides, broker), "").stream().toList();
+        Settings group = settings(overrides, broker);
+        Optional<String> backoff = group.getInt(ShareSettings.MAX_BACKOFF) == 0
+                ? Optional.empty()
+                : group.orderProblem(ShareSettings.BACKOFF, ShareSettings.MAX_BACKOFF);
+        // A broker's own contradiction for one type of groups must not keep the other type from being set.
+        Stream<String> rare = TYPES.stream()
+                .filter(type -> overrides.keySet().stream().anyMatch(name -> name.startsWith(type)))
+                .flatMap(type -> tooRare(group, type).stream());
+        return Stream.concat(rare, backoff.stream()).toList();
     }
 
     /**
@@ -60,44 +97,55 @@ public final class GroupOverrides {
                 .withTimes(bounded(SESSION, group), bounded(HEARTBEAT, group), bounded(ASSIGNMENT, group));
     }
 
+    /** Like {@link #inForce}, for a share group. */
+    public static ShareSettings ofShareGroup(Map<String, String> stored, Settings broker) {
+        Settings group = settings(stored, broker);
+        return ShareSettings.of(group, name -> bounded(name, group));
+    }
+
     /** What Kafka 4 refuses in a broker's own values. Kafka 3.9 ignores them, so a file may have them all the same. */
     static List<String> problemsOfBroker(Settings broker) {
-        Stream<String> beyond = Stream.of(ASSIGNMENT, HEARTBEAT, SESSION).flatMap(name -> {
-            int ms = broker.getInt(OF_BROKER + name);
-            return outOfBounds(name, ms, broker).map(rule -> OF_BROKER + name + "=" + ms + ": " + rule).stream();
-        });
-        return Stream.concat(beyond, tooRare(broker, OF_BROKER).stream()).toList();
+        Stream<String> beyond = KeyTable.group().keys().stream()
+                .filter(GroupOverrides::isBounded)
+                .flatMap(key -> {
+                    String name = OF_BROKER + key.name();
+                    int value = broker.getInt(name);
+                    return outOfBounds(key.name(), value, broker).map(rule -> name + "=" + value + ": " + rule).stream();
+                });
+        return Stream.concat(beyond, TYPES.stream().flatMap(type -> tooRare(broker, OF_BROKER + type).stream()))
+                .toList();
     }
 
     private static Optional<String> tooRare(Settings settings, String prefix) {
-        int heartbeatMs = settings.getInt(prefix + HEARTBEAT);
-        int sessionMs = settings.getInt(prefix + SESSION);
+        String heartbeat = prefix + "heartbeat.interval.ms";
+        String session = prefix + "session.timeout.ms";
+        int heartbeatMs = settings.getInt(heartbeat);
+        int sessionMs = settings.getInt(session);
         return heartbeatMs < sessionMs
                 ? Optional.empty()
-                : Optional.of(prefix + HEARTBEAT + "=" + heartbeatMs + ": must be below " + prefix + SESSION + "="
-                        + sessionMs);
+                : Optional.of(heartbeat + "=" + heartbeatMs + ": must be below " + session + "=" + sessionMs);
     }
 
-    private static Optional<String> outOfBounds(String name, int ms, Settings broker) {
+    private static Optional<String> outOfBounds(String name, int value, Settings broker) {
         String min = bound("min", name);
         String max = bound("max", name);
-        if (ms < broker.getInt(min)) {
+        if (value < broker.getInt(min)) {
             return Optional.of("must be at least " + min + "=" + broker.getInt(min));
         }
-        return ms > broker.getInt(max)
+        return value > broker.getInt(max)
                 ? Optional.of("must be at most " + max + "=" + broker.getInt(max))
                 : Optional.empty();
     }
 
     private static int bounded(String name, Settings group) {
-        int ms = group.getInt(name);
+        int value = group.getInt(name);
         Settings broker = group.broker();
         return group.isSet(name)
-                ? Math.max(broker.getInt(bound("min", name)), Math.min(ms, broker.getInt(bound("max", name))))
-                : ms;
+                ? Math.max(broker.getInt(bound("min", name)), Math.min(value, broker.getInt(bound("max", name))))
+                : value;
     }
 
     private static String bound(String end, String name) {
-        return OF_BROKER + name.replace("consumer.", "consumer." + end + ".");
+        return OF_BROKER + name.replaceFirst("\\.", "." + end + ".");
     }
 }

@@ -52,6 +52,19 @@ class KeyTableTest {
                         entry("group.consumer.max.assignment.interval.ms", "unknown to Kafka"),
                         entry("group.consumer.min.assignment.interval.ms", "unknown to Kafka"),
                         entry("group.consumer.migration.policy", "disabled -> bidirectional"),
+                        entry("group.share.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.share.assignors", "unknown to Kafka"),
+                        entry("group.share.max.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.share.max.delivery.count.limit", "unknown to Kafka"),
+                        entry("group.share.max.partition.max.record.locks", "unknown to Kafka"),
+                        entry("group.share.max.share.sessions", "unknown to Kafka"),
+                        entry("group.share.min.assignment.interval.ms", "unknown to Kafka"),
+                        entry("group.share.min.delivery.count.limit", "unknown to Kafka"),
+                        entry("group.share.min.partition.max.record.locks", "unknown to Kafka"),
+                        entry("group.share.partition.max.record.locks", "200 -> 2000"),
+                        entry("errors.deadletterqueue.auto.create.topics.enable", "unknown to Kafka"),
+                        entry("errors.deadletterqueue.topic.name.prefix", "unknown to Kafka"),
+                        entry("moldau.share.version", "unknown to Kafka"),
                         entry("moldau.internal.topics.grow", "unknown to Kafka"),
                         entry("cordoned.log.dirs", "unknown to Kafka"),
                         entry("moldau.http.actions.without.login", "unknown to Kafka"),
@@ -90,14 +103,14 @@ class KeyTableTest {
                 .filteredOn(key -> key.scope() != UpdateScope.RUNTIME_ONLY
                         && !key.name().startsWith("moldau.")
                         && !key.name().equals(QuorumConfig.VOTERS))
-                .hasSize(329 + 7);
+                .hasSize(329 + 18);
     }
 
     @Test
     void topicKeysEqualKafkas() throws IOException {
         assertThat(differences("topic", KeyTable.topic()))
-                .isEqualTo(Map.of(TopicConfig.UNCONFIRMED, "unknown to Kafka"));
-        assertThat(KeyTable.topic().keys()).hasSize(36 + 1);
+                .isEqualTo(Map.of(TopicConfig.UNCONFIRMED, "unknown to Kafka", "errors.deadletterqueue.group.enable", "unknown to Kafka"));
+        assertThat(KeyTable.topic().keys()).hasSize(36 + 2);
     }
 
     @Test

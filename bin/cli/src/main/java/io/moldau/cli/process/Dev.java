@@ -211,6 +211,7 @@ public final class Dev implements Callable<Integer> {
         properties.setProperty("log.dirs", data + "/logs" + (id == 0 ? "" : "-" + id));
         properties.setProperty(TopicCreationConfig.GROW, "true");
         properties.setProperty(Feature.GROUPS.key(), "1");
+        properties.setProperty(Feature.SHARE.key(), "1");
         properties.setProperty("default.replication.factor", replicas);
         properties.setProperty("offsets.topic.replication.factor", replicas);
         properties.setProperty("transaction.state.log.replication.factor", replicas);
