@@ -17,6 +17,8 @@ import io.moldau.broker.api.group.ListGroupsHandler;
 import io.moldau.broker.api.group.OffsetCommitHandler;
 import io.moldau.broker.api.group.OffsetDeleteHandler;
 import io.moldau.broker.api.group.OffsetFetchHandler;
+import io.moldau.broker.api.group.ShareGroupDescribeHandler;
+import io.moldau.broker.api.group.ShareGroupHeartbeatHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.group.ZkOffsets;
@@ -24,6 +26,7 @@ import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
+import io.moldau.broker.coordinator.group.share.SharePorts;
 import io.moldau.broker.inspect.relations.Source;
 import io.moldau.broker.inspect.snapshot.CoordinatorRelations;
 import io.moldau.broker.metadata.DeletedTopics;
@@ -56,9 +59,14 @@ final class GroupGraph implements Part {
                 broker.configs().groups()::of,
                 broker.config().settings().getInt("moldau.group.consumer.disconnect.timeout.ms"),
                 ports.jobThreads());
-        this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, ports.clock(), ports::random);
+        SharePorts shares = new SharePorts(
+                broker::image, features::inForce, broker.configs().groups()::share, consumers.disconnectTimeoutMs());
+        this.kind = new GroupCoordinatorKind(broker.config().groups(), consumers, shares, ports.clock(), ports::random);
         this.shards = new Coordinators<>(kind, broker.config().coordinator(), ports.partitionLoops(), ports.clock());
-        features.listen(() -> shards.runOnAll(shard -> shard.consumer().tidy()));
+        features.listen(() -> shards.runOnAll(shard -> {
+            shard.consumer().tidy();
+            shard.shareGroups().tidy();
+        }));
         broker.metadata().listenToDeletions(topics -> shards.runOnAll(shard -> shard.topicsDeleted(topics)));
         new DeletedTopics(broker.id(), ports.store(), broker.loop(), ports.clock(), deleted -> {
                     kind.onDeletedTopics(deleted);
@@ -84,6 +92,8 @@ final class GroupGraph implements Part {
                 new DescribeGroupsHandler(calls),
                 new ConsumerGroupHeartbeatHandler(calls, consumers),
                 new ConsumerGroupDescribeHandler(calls, consumers),
+                new ShareGroupHeartbeatHandler(calls, shares),
+                new ShareGroupDescribeHandler(calls, shares),
                 new ListGroupsHandler(shards),
                 new DeleteGroupsHandler(calls),
                 new DescribeCoordinatorsHandler(shards));

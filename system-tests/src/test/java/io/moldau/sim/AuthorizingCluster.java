@@ -93,6 +93,8 @@ final class AuthorizingCluster {
                         "kafka.security.authorizer.AclAuthorizer",
                         "moldau.group.version",
                         "1",
+                        "moldau.share.version",
+                        "1",
                         "moldau.rules.interval.ms",
                         Integer.toString(rulesIntervalMs),
                         "default.replication.factor",

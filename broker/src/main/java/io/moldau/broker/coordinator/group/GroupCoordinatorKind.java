@@ -9,7 +9,9 @@ import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecordFormat;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
+import io.moldau.broker.coordinator.group.share.SharePorts;
 import io.moldau.config.GroupConfig;
+import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.metrics.Counters;
 import io.moldau.protocol.runtime.Clock;
@@ -26,10 +28,17 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     private final RecordFormat<GroupRecord> format = new GroupRecordFormat();
     private final GroupConfig config;
     private final ConsumerPorts consumers;
+    private final SharePorts shares;
     private final Clock clock;
     private final Supplier<? extends RandomGenerator> randoms;
     private final Counters<GroupMetric> metrics = new Counters<>(GroupMetric.class);
     private volatile Map<String, Long> deletedAtMs = Map.of();
+
+    /** Creates a kind whose share groups have the default settings. */
+    public GroupCoordinatorKind(
+            GroupConfig config, ConsumerPorts consumers, Clock clock, Supplier<? extends RandomGenerator> randoms) {
+        this(config, consumers, withDefaults(consumers), clock, randoms);
+    }
 
     /**
      * Creates the kind.
@@ -37,11 +46,21 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
      * @param randoms supplies a generator of member ids for each coordinator, on the coordinator's loop
      */
     public GroupCoordinatorKind(
-            GroupConfig config, ConsumerPorts consumers, Clock clock, Supplier<? extends RandomGenerator> randoms) {
+            GroupConfig config,
+            ConsumerPorts consumers,
+            SharePorts shares,
+            Clock clock,
+            Supplier<? extends RandomGenerator> randoms) {
         this.consumers = consumers;
+        this.shares = shares;
         this.config = config;
         this.clock = clock;
         this.randoms = randoms;
+    }
+
+    private static SharePorts withDefaults(ConsumerPorts consumers) {
+        ShareSettings defaults = ShareSettings.of(Map.of());
+        return new SharePorts(consumers.image(), consumers.features(), id -> defaults, consumers.disconnectTimeoutMs());
     }
 
     /** Notes what each coordinator that begins from now on gets for {@link GroupShard#onDeletedTopics}. */
@@ -73,7 +92,7 @@ public final class GroupCoordinatorKind implements CoordinatorKind<GroupRecord, 
     public GroupShard begin(TopicPartition partition, StoredGroups state, Journal<GroupRecord> journal, Loop loop) {
         loop.assertOnLoop();
         GroupShard shard = new GroupShard(
-                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics), consumers);
+                new ShardContext(partition, state, journal, loop, clock, randoms.get(), config, metrics), consumers, shares);
         shard.begin();
         shard.onDeletedTopics(deletedAtMs);
         return shard;

@@ -9,6 +9,8 @@ import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.GroupRecord.GroupTombstone;
 import io.moldau.broker.coordinator.group.record.GroupRecord.OffsetTombstone;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
+import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
+import io.moldau.broker.coordinator.group.record.StoredShareGroup;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.api.LogSafe;
 import io.moldau.protocol.message.ConsumerAssignment;
@@ -43,10 +45,16 @@ final class GroupDeletions {
         this.expiry = expiry;
     }
 
-    /** Deletes a group without members, with all of its offsets. */
+    /** Deletes a group without members, with all of its offsets or its delivery state. */
     void deleteGroup(String id, Consumer<ErrorCode> reply) {
         if (groups.findWithMembers(id) != null) {
             reply.accept(ErrorCode.NON_EMPTY_GROUP);
+            return;
+        }
+        StoredShareGroup share = context.stored().shareGroup(id);
+        if (share != null) {
+            LOG.info("{}: deletes share group {}", context.partition(), LogSafe.safe(id));
+            delete(tombstones(id, share), error -> reply.accept(GroupErrors.ofStoring(error)));
             return;
         }
         Group group = groups.find(id);
@@ -92,12 +100,21 @@ final class GroupDeletions {
         return List.copyOf(records);
     }
 
+    /** The group's own tombstone is the last, so that a deletion that is cut short can be repeated. */
+    private List<GroupRecord> tombstones(String id, StoredShareGroup share) {
+        List<GroupRecord> records = new ArrayList<>();
+        share.members().keySet().forEach(member -> records.add(new ShareGroupRecord.Member(id, member, null)));
+        records.add(new ShareGroupRecord.Epochs(id, null));
+        return records;
+    }
+
     /** Deletes offsets of topics that no member consumes; a group without members is deleted with its last offset. */
     void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> reply) {
         String id = request.groupId();
-        if (groups.find(id) == null
-                && !context.stored().contains(id)
-                && pendingTombstones(id).isEmpty()) {
+        if (context.stored().shareGroup(id) != null
+                || (groups.find(id) == null
+                        && !context.stored().contains(id)
+                        && pendingTombstones(id).isEmpty())) {
             reply.accept(refusal(ErrorCode.GROUP_ID_NOT_FOUND));
             return;
         }

@@ -88,6 +88,8 @@ final class GroupOffsets {
     private ErrorCode check(OffsetCommitRequest request, int version, boolean inTransaction) {
         if (!GroupIds.mayHaveOffsets(request.groupId())) {
             return ErrorCode.INVALID_GROUP_ID;
+        } else if (context.stored().shareGroup(request.groupId()) != null) {
+            return ErrorCode.GROUP_ID_NOT_FOUND;
         }
         Group group = groups.find(request.groupId());
         if (group != null) {

@@ -11,6 +11,8 @@ import io.moldau.broker.coordinator.group.consumer.ClassicMembers;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.StoredGroups;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
+import io.moldau.broker.coordinator.group.share.SharePorts;
 import io.moldau.protocol.api.ErrorCode;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -38,15 +40,17 @@ public final class GroupShard implements ActiveCoordinator {
     private final Groups groups = new Groups();
     private final ClassicGroups classic;
     private final ConsumerGroups consumer;
+    private final ShareGroups shareGroups;
     private final GroupOffsets offsets;
     private final GroupDeletions deletions;
     private final GroupViews views;
     private final ExpirySweep sweep;
 
-    GroupShard(ShardContext context, ConsumerPorts ports) {
+    GroupShard(ShardContext context, ConsumerPorts ports, SharePorts sharePorts) {
         this.context = context;
         this.classic = new ClassicGroups(context, groups);
         this.consumer = new ConsumerGroups(context, ports, groups, classic);
+        this.shareGroups = new ShareGroups(context, sharePorts, groups);
         OffsetExpiry expiry = new OffsetExpiry(context, groups);
         this.deletions = new GroupDeletions(context, groups, expiry);
         this.views = new GroupViews(context, groups, consumer);
@@ -58,6 +62,7 @@ public final class GroupShard implements ActiveCoordinator {
     void begin() {
         classic.restore();
         consumer.restore();
+        shareGroups.restore();
         sweep.start();
     }
 
@@ -74,6 +79,11 @@ public final class GroupShard implements ActiveCoordinator {
     /** Handles the requests of the consumer protocol (KIP-848). */
     public ConsumerGroups consumer() {
         return consumer;
+    }
+
+    /** Handles the requests about the members of share groups (KIP-932). */
+    public ShareGroups shareGroups() {
+        return shareGroups;
     }
 
     /** Handles OffsetCommit, with or without a member. */

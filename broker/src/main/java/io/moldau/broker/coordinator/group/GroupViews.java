@@ -8,6 +8,8 @@ import io.moldau.broker.coordinator.group.consumer.ConsumerGroups;
 import io.moldau.broker.coordinator.group.record.OffsetTable;
 import io.moldau.broker.coordinator.group.record.StoredConsumerGroup;
 import io.moldau.broker.coordinator.group.record.StoredGroup;
+import io.moldau.broker.coordinator.group.record.StoredShareGroup;
+import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.protocol.api.TopicPartition;
 import io.moldau.protocol.message.DescribeGroupsResponse.DescribedGroup;
 import io.moldau.protocol.message.ListGroupsResponse.ListedGroup;
@@ -55,6 +57,7 @@ final class GroupViews {
 
     private Set<String> ids() {
         Set<String> ids = new HashSet<>(context.stored().groupIds());
+        ids.addAll(context.stored().shareGroupIds());
         groups.all().forEach(group -> ids.add(group.summary().groupId()));
         return ids;
     }
@@ -85,6 +88,10 @@ final class GroupViews {
         if (empty != null) {
             return empty.epoch();
         }
+        StoredShareGroup share = context.stored().shareGroup(id);
+        if (share != null) {
+            return share.epochs().epoch();
+        }
         return stored == null ? 0 : stored.generation();
     }
 
@@ -105,6 +112,9 @@ final class GroupViews {
         int loaded = 0;
         for (Group group : groups.all()) {
             ListedGroup summary = group.summary();
+            if (summary.groupType().equals(ShareGroups.TYPE)) {
+                continue;
+            }
             (summary.groupType().equals(ClassicGroups.TYPE) ? classic : others)
                     .merge(summary.groupState(), 1, Integer::sum);
             loaded += context.stored().contains(summary.groupId()) ? 1 : 0;
@@ -130,6 +140,8 @@ final class GroupViews {
         Group group = groups.find(id);
         if (group != null) {
             return group.summary();
+        } else if (context.stored().shareGroup(id) != null) {
+            return new ListedGroup(id, ShareGroups.TYPE, Group.EMPTY, ShareGroups.TYPE);
         }
         StoredGroup stored = context.stored().group(id);
         String state = context.stored().contains(id) ? Group.EMPTY : Group.DEAD;
@@ -139,7 +151,7 @@ final class GroupViews {
 
     /** Describes a classic group; any other is Dead, as in Kafka 4. */
     DescribedGroup describeClassic(String id) {
-        return context.stored().consumerGroup(id) == null
+        return context.stored().consumerGroup(id) == null && context.stored().shareGroup(id) == null
                 ? describe(id)
                 : DescribedGroup.builder().groupId(id).groupState(Group.DEAD).build();
     }

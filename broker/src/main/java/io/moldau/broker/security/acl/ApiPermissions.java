@@ -121,8 +121,8 @@ public final class ApiPermissions {
                 requires(DELETE_GROUP, OffsetDeleteRequest::groupId).and(inHandler(READ_TOPIC));
             case OFFSET_FETCH -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
             case DESCRIBE_GROUPS -> inHandler(DESCRIBE_GROUP);
-            case CONSUMER_GROUP_HEARTBEAT -> inHandler(READ_GROUP, DESCRIBE_TOPIC);
-            case CONSUMER_GROUP_DESCRIBE -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
+            case CONSUMER_GROUP_HEARTBEAT, SHARE_GROUP_HEARTBEAT -> inHandler(READ_GROUP, DESCRIBE_TOPIC);
+            case CONSUMER_GROUP_DESCRIBE, SHARE_GROUP_DESCRIBE -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
             case LIST_GROUPS -> inHandler(DESCRIBE_CLUSTER, DESCRIBE_GROUP);
             case DELETE_GROUPS -> inHandler(DELETE_GROUP);
 

@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.group.consumer.ConsumerPorts;
 import io.moldau.broker.coordinator.group.record.PartitionId;
+import io.moldau.broker.coordinator.group.share.SharePorts;
 import io.moldau.broker.metadata.FinalizedFeatures;
 import io.moldau.broker.metadata.MetadataImage;
 import io.moldau.broker.metadata.PartitionMetadata;
@@ -9,6 +10,7 @@ import io.moldau.broker.metadata.TopicMetadata;
 import io.moldau.config.BrokerConfig;
 import io.moldau.config.ConsumerProtocolConfig;
 import io.moldau.config.Feature;
+import io.moldau.config.ShareSettings;
 import io.moldau.controller.cluster.BrokerRegistration;
 import io.moldau.protocol.runtime.Background;
 import io.moldau.protocol.runtime.Loop;
@@ -32,6 +34,8 @@ public final class FakeSurroundings {
 
     public FinalizedFeatures features = FinalizedFeatures.of(Map.of());
     public ConsumerProtocolConfig settings = settings(Map.of());
+
+    public ShareSettings shareSettings = ShareSettings.of(Map.of());
 
     private IntTreePMap<BrokerRegistration> brokers = IntTreePMap.empty();
     private HashPMap<String, TopicMetadata> topics = HashTreePMap.empty();
@@ -60,6 +64,10 @@ public final class FakeSurroundings {
                         });
                     }
                 });
+    }
+
+    public SharePorts sharePorts() {
+        return new SharePorts(this::image, () -> features, group -> shareSettings, DISCONNECT_MS);
     }
 
     public void level(int level) {

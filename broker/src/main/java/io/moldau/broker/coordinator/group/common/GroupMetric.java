@@ -8,5 +8,7 @@ public enum GroupMetric {
     OFFSETS_DELETED,
     REBALANCES_COMPLETED,
     /** New epochs of groups of the consumer protocol. */
-    CONSUMER_REBALANCES
+    CONSUMER_REBALANCES,
+    /** New epochs of share groups. */
+    SHARE_REBALANCES
 }

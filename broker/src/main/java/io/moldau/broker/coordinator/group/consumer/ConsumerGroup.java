@@ -1,8 +1,10 @@
 package io.moldau.broker.coordinator.group.consumer;
 
 import io.moldau.broker.coordinator.group.common.Group;
+import io.moldau.broker.coordinator.group.common.GroupLog;
 import io.moldau.broker.coordinator.group.common.GroupMetric;
 import io.moldau.broker.coordinator.group.common.Groups;
+import io.moldau.broker.coordinator.group.common.Liveness;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord.Assignment;
 import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord.Epoch;

@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.group.classic.ClassicGroups;
 import io.moldau.broker.coordinator.group.classic.LiveGeneration;
 import io.moldau.broker.coordinator.group.common.Group;
 import io.moldau.broker.coordinator.group.common.GroupCaller;
+import io.moldau.broker.coordinator.group.common.GroupLog;
 import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord.Assignment;

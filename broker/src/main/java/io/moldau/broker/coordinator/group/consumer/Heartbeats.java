@@ -76,6 +76,9 @@ final class Heartbeats {
         if (groups.find(id) instanceof ConsumerGroup group) {
             return group;
         }
+        if (context.stored().shareGroup(id) != null) {
+            throw ConsumerGroups.notFound(context, groups, id);
+        }
         boolean isEmpty = groups.find(id) == null && context.stored().consumerGroup(id) != null;
         if (call.joins()) {
             ports.completeImage();
@@ -118,7 +121,7 @@ final class Heartbeats {
         if (member.instanceId() == null && ports.disconnectTimeoutMs() > 0) {
             long missedMs = (long) MISSED_HEARTBEATS * settings.heartbeatIntervalMs();
             group.liveness()
-                    .endIfDisconnected(memberId, call.client(), Math.max(ports.disconnectTimeoutMs(), missedMs));
+                    .endIfDisconnected(memberId, call.client()::isConnected, Math.max(ports.disconnectTimeoutMs(), missedMs));
         }
         group.patterns().refresh(memberId, call.client());
         group.targets().update();

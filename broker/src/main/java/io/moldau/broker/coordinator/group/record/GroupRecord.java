@@ -6,7 +6,8 @@ public sealed interface GroupRecord
                 GroupRecord.OffsetTombstone,
                 GroupRecord.GroupStored,
                 GroupRecord.GroupTombstone,
-                ConsumerGroupRecord {
+                ConsumerGroupRecord,
+                ShareGroupRecord {
 
     /** The id of the group. */
     String group();

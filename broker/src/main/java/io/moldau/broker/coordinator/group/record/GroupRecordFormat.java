@@ -41,6 +41,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         if (record instanceof OffsetTombstone tombstone) {
             return offsetKey(tombstone.group(), tombstone.topic(), tombstone.partition());
         }
+        if (record instanceof ShareGroupRecord share) {
+            return ShareRecordFormat.key(share);
+        }
         return record instanceof ConsumerGroupRecord consumer
                 ? ConsumerRecordFormat.key(consumer)
                 : Versioned.write(new GroupMetadataKey(record.group()), GROUP_KEY);
@@ -57,6 +60,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         }
         if (record instanceof ConsumerGroupRecord consumer) {
             return ConsumerRecordFormat.value(consumer);
+        }
+        if (record instanceof ShareGroupRecord share) {
+            return ShareRecordFormat.value(share);
         }
         return record instanceof GroupStored stored ? groupValue(stored.stored()) : null;
     }
@@ -109,6 +115,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         if (version == GROUP_KEY) {
             String group = Versioned.read(key, GroupMetadataKey::read).group();
             return value == null ? new GroupTombstone(group) : new GroupStored(group, group(value));
+        }
+        if (ShareRecordFormat.hasType(version)) {
+            return ShareRecordFormat.read(key, value);
         }
         return ConsumerRecordFormat.read(key, value);
     }

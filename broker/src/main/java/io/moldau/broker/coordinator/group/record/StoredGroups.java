@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
 
     /** By group; each has at least one record. */
     private final Map<String, StoredConsumerGroup> consumerGroups = new HashMap<>();
+
+    /** By group; each has at least one record. */
+    private final Map<String, StoredShareGroup> shareGroups = new HashMap<>();
 
     /** Offsets of open transactions. */
     private final PendingRecords<OffsetKey, OffsetCommitted> pending = new PendingRecords<>();
@@ -56,6 +60,12 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
             groups.put(stored.group(), stored.stored());
         } else if (record instanceof GroupTombstone tombstone) {
             groups.remove(tombstone.group());
+        } else if (record instanceof ShareGroupRecord share) {
+            StoredShareGroup group = shareGroups.computeIfAbsent(record.group(), id -> new StoredShareGroup());
+            group.replay(share);
+            if (!group.hasRecords()) {
+                shareGroups.remove(record.group());
+            }
         } else if (record instanceof ConsumerGroupRecord consumer) {
             StoredConsumerGroup group = consumerGroups.computeIfAbsent(record.group(), StoredConsumerGroup::new);
             group.replay(consumer);
@@ -141,12 +151,31 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
         return consumer == null ? List.of() : consumer.tombstones();
     }
 
+    /**
+     * The group, if it is a share group. A coordinator that skips the records of share groups may have given the id to
+     * a group of another type, which then hides this one for as long as it exists.
+     */
+    public @Nullable StoredShareGroup shareGroup(String group) {
+        StoredShareGroup share = shareGroups.get(group);
+        return share == null || contains(group) ? null : share;
+    }
+
+    /** The ids of the share groups that are not hidden; a sorted copy. */
+    public List<String> shareGroupIds() {
+        return shareGroups.keySet().stream().filter(id -> !contains(id)).sorted().toList();
+    }
+
+    /** All share groups, hidden or not, by id; a sorted copy. */
+    public Map<String, StoredShareGroup> withShareRecords() {
+        return new TreeMap<>(shareGroups);
+    }
+
     /** The committed offsets of a group; may be empty. */
     public OffsetTable offsets(String group) {
         return offsets.getOrDefault(group, OffsetTable.EMPTY);
     }
 
-    /** Whether the group has a generation or an offset. */
+    /** Whether the group has a generation or an offset; a share group has neither. */
     public boolean contains(String group) {
         return groups.containsKey(group) || offsets.containsKey(group);
     }
@@ -156,7 +185,7 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
         return Collections.unmodifiableMap(groups);
     }
 
-    /** How many groups there are. */
+    /** How many groups there are, without share groups. */
     public int groupCount() {
         int withoutGeneration = 0;
         for (String group : offsets.keySet()) {
@@ -170,7 +199,7 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
         return offsets.values().stream().mapToInt(OffsetTable::size).sum();
     }
 
-    /** The ids of all groups; a copy. */
+    /** The ids of all groups but share groups; a copy. */
     public Set<String> groupIds() {
         Set<String> ids = new HashSet<>(groups.keySet());
         ids.addAll(offsets.keySet());

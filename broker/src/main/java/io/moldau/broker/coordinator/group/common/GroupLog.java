@@ -1,7 +1,6 @@
-package io.moldau.broker.coordinator.group.consumer;
+package io.moldau.broker.coordinator.group.common;
 
 import io.moldau.broker.coordinator.Journal;
-import io.moldau.broker.coordinator.group.common.GroupErrors;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.protocol.api.ApiException;
 import io.moldau.protocol.api.ErrorCode;
@@ -9,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** One group's access to the journal. Knows whether its records are replicated, so that a quiet group never waits. */
-final class GroupLog {
+public final class GroupLog {
     private final Journal<GroupRecord> journal;
 
     /** Counts the appends; what the coordinator has loaded is the first. */
@@ -17,7 +16,7 @@ final class GroupLog {
 
     private long replicated;
 
-    GroupLog(Journal<GroupRecord> journal) {
+    public GroupLog(Journal<GroupRecord> journal) {
         this.journal = journal;
     }
 
@@ -26,12 +25,12 @@ final class GroupLog {
      *
      * @throws ApiException if the log refuses them
      */
-    void append(List<GroupRecord> records) {
+    public void append(List<GroupRecord> records) {
         check(tryAppend(records));
     }
 
     /** Like {@link #append}, in as many batches as the log needs; those before a refused one stay. */
-    void appendInParts(List<GroupRecord> records) {
+    public void appendInParts(List<GroupRecord> records) {
         ErrorCode error = records.isEmpty() ? ErrorCode.NONE : tryAppend(records);
         if (GroupErrors.isTooLarge(error) && records.size() > 1) {
             appendInParts(records.subList(0, records.size() / 2));
@@ -62,7 +61,7 @@ final class GroupLog {
     }
 
     /** Reports, now or later, when every in-sync replica has the group's records, or the journal's error. */
-    void whenReplicated(Consumer<ErrorCode> reply) {
+    public void whenReplicated(Consumer<ErrorCode> reply) {
         if (replicated == appended) {
             reply.accept(ErrorCode.NONE);
             return;

@@ -1,11 +1,11 @@
-package io.moldau.broker.coordinator.group.consumer;
+package io.moldau.broker.coordinator.group.common;
 
-import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.protocol.runtime.Loop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * When each member of a group was heard, when it is due again, and by when it must have taken a step. A heartbeat only
  * updates numbers: the group has one timer, which looks at all members each time it fires.
  */
-final class Liveness {
+public final class Liveness {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** How late a heartbeat may be before its member is thought to be in trouble. */
@@ -38,7 +38,7 @@ final class Liveness {
         long disconnectedEndMs = NEVER;
 
         @Nullable
-        MemberClient client;
+        BooleanSupplier isConnected;
     }
 
     private final ShardContext context;
@@ -49,14 +49,18 @@ final class Liveness {
     private long nextCheckMs = Long.MIN_VALUE;
     private long forgottenMs = Long.MIN_VALUE;
 
-    /** @param onExpired receives the reason by member id, again and again until they are {@linkplain #forget forgotten} */
-    Liveness(ShardContext context, Consumer<Map<String, String>> onExpired) {
+    /**
+     * Starts without members.
+     *
+     * @param onExpired receives the reason by member id, again and again until they are {@linkplain #forget forgotten}
+     */
+    public Liveness(ShardContext context, Consumer<Map<String, String>> onExpired) {
         this.context = context;
         this.onExpired = onExpired;
     }
 
     /** Starts a member's session again. The member is here now, so it is due before all others. */
-    void renew(String memberId, int sessionTimeoutMs) {
+    public void renew(String memberId, int sessionTimeoutMs) {
         Session session = sessions.computeIfAbsent(memberId, any -> new Session());
         session.renewedMs = context.nowMs();
         session.dueMs = session.renewedMs;
@@ -66,51 +70,51 @@ final class Liveness {
     }
 
     /** Notes a classic member's heartbeat, before its session is renewed. */
-    void onClassicHeartbeat(String memberId) {
+    public void onClassicHeartbeat(String memberId) {
         Session session = session(memberId);
         session.isSlow |= context.nowMs() - session.renewedMs > SLOW_MS;
     }
 
     /** Whether a classic member takes so long to hear of a change that a rebalance would be felt. */
-    boolean hasSlowMembers() {
+    public boolean hasSlowMembers() {
         return sessions.values().stream().anyMatch(session -> session.isSlow);
     }
 
     /** Whether a slow member puts off its next step, for {@code ms} after another has gone. Later ones add no time. */
-    boolean standsBack(String memberId, int ms) {
+    public boolean standsBack(String memberId, int ms) {
         Session session = session(memberId);
         session.standsBackUntilMs = Math.min(session.standsBackUntilMs, forgottenMs + ms);
         return session.isSlow && context.nowMs() < session.standsBackUntilMs;
     }
 
     /** Notes when a member that was just renewed will send its next heartbeat. */
-    void expect(String memberId, int intervalMs) {
+    public void expect(String memberId, int intervalMs) {
         session(memberId).dueMs = context.nowMs() + intervalMs;
     }
 
     /** Ends the session of a member that was just renewed after this time already, if its connection is closed then. */
-    void endIfDisconnected(String memberId, MemberClient client, long timeoutMs) {
+    public void endIfDisconnected(String memberId, BooleanSupplier isConnected, long timeoutMs) {
         Session session = session(memberId);
-        session.client = client;
+        session.isConnected = isConnected;
         session.disconnectedEndMs = context.nowMs() + timeoutMs;
         watch(session.disconnectedEndMs);
     }
 
     /** Expires a member unless it takes a step in time. An earlier deadline stands. */
-    void awaitStep(String memberId, int timeoutMs) {
+    public void awaitStep(String memberId, int timeoutMs) {
         Session session = session(memberId);
         session.stepDeadlineMs = Math.min(session.stepDeadlineMs, context.nowMs() + Math.max(0, timeoutMs));
         watch(session.stepDeadlineMs);
     }
 
-    void onStep(String memberId) {
+    public void onStep(String memberId) {
         Session session = session(memberId);
         session.stepDeadlineMs = NEVER;
         session.standsBackUntilMs = NEVER;
     }
 
     /** The time that is left to each member from which a step is awaited. */
-    Map<String, Long> awaitedSteps() {
+    public Map<String, Long> awaitedSteps() {
         Map<String, Long> leftMs = new TreeMap<>();
         sessions.forEach((memberId, session) -> {
             if (session.stepDeadlineMs != NEVER) {
@@ -121,7 +125,7 @@ final class Liveness {
     }
 
     /** How soon a member will be back; very late for one that should have been here already. */
-    long dueInMs(String memberId) {
+    public long dueInMs(String memberId) {
         long dueInMs = session(memberId).dueMs - context.nowMs();
         return dueInMs < -LATE_MS ? NEVER : Math.max(0, dueInMs);
     }
@@ -130,7 +134,7 @@ final class Liveness {
         return Objects.requireNonNull(sessions.get(memberId), memberId);
     }
 
-    void forget(String memberId) {
+    public void forget(String memberId) {
         sessions.remove(memberId);
         forgottenMs = context.nowMs();
     }
@@ -176,14 +180,14 @@ final class Liveness {
         } else if (session.stepDeadlineMs <= nowMs) {
             return "it did not follow its assignment within its rebalance timeout";
         }
-        MemberClient client = session.client;
-        return session.disconnectedEndMs <= nowMs && client != null && !client.isConnected()
+        BooleanSupplier isConnected = session.isConnected;
+        return session.disconnectedEndMs <= nowMs && isConnected != null && !isConnected.getAsBoolean()
                 ? "its connection is closed, and it has not returned"
                 : null;
     }
 
     /** Cancels the timer permanently. */
-    void stop() {
+    public void stop() {
         if (timer != null) {
             timer.cancel();
         }
