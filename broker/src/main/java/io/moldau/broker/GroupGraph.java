@@ -2,26 +2,33 @@ package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
+import io.moldau.broker.api.group.AlterShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.ConsumerGroupDescribeHandler;
 import io.moldau.broker.api.group.ConsumerGroupHeartbeatHandler;
+import io.moldau.broker.api.group.CoordinatorChannel;
 import io.moldau.broker.api.group.DeleteGroupsHandler;
+import io.moldau.broker.api.group.DeleteShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.DescribeCoordinatorsHandler;
 import io.moldau.broker.api.group.DescribeGroupsHandler;
+import io.moldau.broker.api.group.DescribeShareGroupOffsetsHandler;
 import io.moldau.broker.api.group.FindCoordinatorHandler;
 import io.moldau.broker.api.group.GroupCalls;
 import io.moldau.broker.api.group.GroupCoordinatorLookup;
 import io.moldau.broker.api.group.HeartbeatHandler;
 import io.moldau.broker.api.group.JoinGroupHandler;
+import io.moldau.broker.api.group.KeepShareStatesHandler;
 import io.moldau.broker.api.group.LeaveGroupHandler;
 import io.moldau.broker.api.group.ListGroupsHandler;
 import io.moldau.broker.api.group.OffsetCommitHandler;
 import io.moldau.broker.api.group.OffsetDeleteHandler;
 import io.moldau.broker.api.group.OffsetFetchHandler;
+import io.moldau.broker.api.group.ShareEnds;
 import io.moldau.broker.api.group.ShareGroupDescribeHandler;
 import io.moldau.broker.api.group.ShareGroupHeartbeatHandler;
 import io.moldau.broker.api.group.SyncGroupHandler;
 import io.moldau.broker.api.group.TxnOffsetCommitHandler;
 import io.moldau.broker.api.group.ZkOffsets;
+import io.moldau.broker.api.records.ListShareEndsHandler;
 import io.moldau.broker.coordinator.Coordinators;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.GroupShard;
@@ -34,6 +41,9 @@ import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.CoordinatorMetrics;
 import io.moldau.broker.metrics.MetricTable;
 import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.share.state.BatchingStateStore;
+import io.moldau.broker.share.state.ShareStateStore;
+import io.moldau.protocol.runtime.Loop;
 import java.util.List;
 
 /** The part of a broker's graph that coordinates groups and keeps their offsets. */
@@ -42,6 +52,8 @@ final class GroupGraph implements Part {
     private final BrokerContext broker;
     private final GroupCoordinatorKind kind;
     private final Coordinators<GroupShard> shards;
+    private final GroupCoordinatorLookup lookup;
+    private final GroupCalls calls;
     private final List<ApiHandler<?>> handlers;
 
     GroupGraph(
@@ -73,8 +85,8 @@ final class GroupGraph implements Part {
                     shards.runOnAll(shard -> shard.onDeletedTopics(deleted));
                 })
                 .follow(broker.metadata());
-        GroupCoordinatorLookup lookup = new GroupCoordinatorLookup(broker::image);
-        GroupCalls calls = new GroupCalls(lookup, partitions, shards);
+        this.lookup = new GroupCoordinatorLookup(broker::image);
+        this.calls = new GroupCalls(lookup, partitions, shards);
         ZkOffsets zkOffsets = new ZkOffsets(
                 ports.store(), broker.loop(), broker.config().groups().maxOffsetMetadataLength());
         OffsetCommitHandler commits = new OffsetCommitHandler(calls, zkOffsets, broker::image);
@@ -94,9 +106,28 @@ final class GroupGraph implements Part {
                 new ConsumerGroupDescribeHandler(calls, consumers),
                 new ShareGroupHeartbeatHandler(calls, shares),
                 new ShareGroupDescribeHandler(calls, shares),
+                new DescribeShareGroupOffsetsHandler(
+                        calls,
+                        shares,
+                        new ShareEnds(broker::image, broker.listener(), broker.dialer(), ports.random())),
+                new AlterShareGroupOffsetsHandler(calls, shares),
+                new DeleteShareGroupOffsetsHandler(calls, shares),
+                new KeepShareStatesHandler(calls, lookup),
+                new ListShareEndsHandler(partitions),
                 new ListGroupsHandler(shards),
                 new DeleteGroupsHandler(calls),
                 new DescribeCoordinatorsHandler(shards));
+    }
+
+    /** A new store for the share partitions of one loop. It opens no connection until it is used. */
+    ShareStateStore shareStates(Loop loop) {
+        BrokerPorts ports = broker.ports();
+        return new BatchingStateStore(
+                new CoordinatorChannel(
+                        broker.id(), calls, lookup, broker::address, broker.dialer(), loop, ports.random()),
+                loop,
+                ports.clock(),
+                ports.random());
     }
 
     Coordinators<GroupShard> shards() {

@@ -35,15 +35,17 @@ final class ExpirySweep {
     private final ShardContext context;
     private final Groups groups;
     private final OffsetExpiry expiry;
+    private final ShareStates shareStates;
     private Loop.@Nullable Timer timer;
     private boolean stopped;
     private Map<String, Long> deletedTopics = Map.of();
     private boolean retrying;
 
-    ExpirySweep(ShardContext context, Groups groups, OffsetExpiry expiry) {
+    ExpirySweep(ShardContext context, Groups groups, OffsetExpiry expiry, ShareStates shareStates) {
         this.context = context;
         this.groups = groups;
         this.expiry = expiry;
+        this.shareStates = shareStates;
     }
 
     void start() {
@@ -52,6 +54,7 @@ final class ExpirySweep {
 
     private void sweep() {
         groups.all().forEach(Group::retryStoring);
+        delete(shareStates.orphans(deletedTopics), GroupMetric.OFFSETS_DELETED);
         long nowMs = context.clock().wallMs();
         walk(
                 context.stored().groupIds().iterator(),
@@ -80,6 +83,7 @@ final class ExpirySweep {
         if (stopped || deletedAtMs.isEmpty()) {
             return;
         }
+        delete(shareStates.orphans(deletedAtMs), GroupMetric.OFFSETS_DELETED);
         // At once, because a transaction that commits during the walk may add offsets to a group that it has passed.
         delete(expiry.pendingOfTopics(deletedAtMs), GroupMetric.OFFSETS_DELETED);
         walk(

@@ -41,6 +41,8 @@ public final class GroupShard implements ActiveCoordinator {
     private final ClassicGroups classic;
     private final ConsumerGroups consumer;
     private final ShareGroups shareGroups;
+    private final ShareStates shareStates;
+    private final ShareOffsets shareOffsets;
     private final GroupOffsets offsets;
     private final GroupDeletions deletions;
     private final GroupViews views;
@@ -51,10 +53,12 @@ public final class GroupShard implements ActiveCoordinator {
         this.classic = new ClassicGroups(context, groups);
         this.consumer = new ConsumerGroups(context, ports, groups, classic);
         this.shareGroups = new ShareGroups(context, sharePorts, groups);
+        this.shareStates = new ShareStates(context, ports.image());
+        this.shareOffsets = new ShareOffsets(context, groups, shareGroups);
         OffsetExpiry expiry = new OffsetExpiry(context, groups);
         this.deletions = new GroupDeletions(context, groups, expiry);
         this.views = new GroupViews(context, groups, consumer);
-        this.sweep = new ExpirySweep(context, groups, expiry);
+        this.sweep = new ExpirySweep(context, groups, expiry, shareStates);
         this.offsets = new GroupOffsets(context, groups, consumer, sweep::deletedAtMs);
     }
 
@@ -84,6 +88,16 @@ public final class GroupShard implements ActiveCoordinator {
     /** Handles the requests about the members of share groups (KIP-932). */
     public ShareGroups shareGroups() {
         return shareGroups;
+    }
+
+    /** Keeps the delivery states of share groups for the leaders of their partitions. */
+    public ShareStates shareStates() {
+        return shareStates;
+    }
+
+    /** Handles administrators' requests about the offsets of share groups. */
+    public ShareOffsets shareOffsets() {
+        return shareOffsets;
     }
 
     /** Handles OffsetCommit, with or without a member. */

@@ -123,6 +123,10 @@ public final class ApiPermissions {
             case DESCRIBE_GROUPS -> inHandler(DESCRIBE_GROUP);
             case CONSUMER_GROUP_HEARTBEAT, SHARE_GROUP_HEARTBEAT -> inHandler(READ_GROUP, DESCRIBE_TOPIC);
             case CONSUMER_GROUP_DESCRIBE, SHARE_GROUP_DESCRIBE -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
+            case ALTER_SHARE_GROUP_OFFSETS -> inHandler(READ_GROUP, READ_TOPIC);
+            case DELETE_SHARE_GROUP_OFFSETS -> inHandler(DELETE_GROUP, READ_TOPIC);
+            case KEEP_SHARE_STATES, LIST_SHARE_ENDS -> requires(CLUSTER_ACTION);
             case LIST_GROUPS -> inHandler(DESCRIBE_CLUSTER, DESCRIBE_GROUP);
             case DELETE_GROUPS -> inHandler(DELETE_GROUP);
 

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * All that survives a failover of one share partition. Each one replaces the one before. Immutable.
  *
- * @param stateEpoch changes when an operator resets the offsets; a group that is created again never repeats one
+ * @param stateEpoch changes when an operator resets the offsets; a group that is created again never repeats one.
+ *     Epochs have no order
  * @param startOffset every record below it is done; {@link #UNSET} until the leader has chosen where the group begins
  * @param ranges from the start offset on, in order and without overlap. An offset in none of them is available, and was
  *     never delivered
@@ -26,5 +27,11 @@ public record ShareState(long stateEpoch, long startOffset, List<Range> ranges) 
                 .filter(range -> range.state().isDone())
                 .mapToLong(range -> range.lastOffset() - range.firstOffset() + 1)
                 .sum();
+    }
+
+    /** How many offsets below {@code endOffset} are not done (KIP-1226); −1 without a start offset. */
+    public long lag(long endOffset) {
+        // An operator may have set the start offset beyond the end.
+        return startOffset == UNSET ? -1 : Math.max(0, Math.max(0, endOffset - startOffset) - done());
     }
 }

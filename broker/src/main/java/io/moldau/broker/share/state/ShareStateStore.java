@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store finds the coordinator, and tries again for some seconds while it moves or loads. It then answers
  * COORDINATOR_NOT_AVAILABLE, and a write may still take effect. The other errors are final: FENCED_LEADER_EPOCH if a later
- * leader has read the state, FENCED_STATE_EPOCH if it was reset or deleted, and GROUP_ID_NOT_FOUND.
+ * leader has read the state, FENCED_STATE_EPOCH if it was reset, deleted or read again, GROUP_ID_NOT_FOUND,
+ * UNKNOWN_TOPIC_ID for a read, and MESSAGE_TOO_LARGE if {@code __consumer_offsets} takes no batch of the state's size.
  */
 public interface ShareStateStore {
     /**
@@ -33,7 +34,7 @@ public interface ShareStateStore {
      * Replaces a state. Several writes may be in flight: the one with the highest sequence stays, and the store may
      * send only that one.
      *
-     * @param sequence grows with each write of this leader
+     * @param sequence grows by one with each write, from the one that was read
      * @param done receives NONE once every in-sync replica has this state, or a later one of the same reader
      */
     void write(SharePartitionKey key, int leaderEpoch, long sequence, ShareState state, Consumer<ErrorCode> done);

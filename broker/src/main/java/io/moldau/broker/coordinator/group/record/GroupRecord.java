@@ -7,7 +7,8 @@ public sealed interface GroupRecord
                 GroupRecord.GroupStored,
                 GroupRecord.GroupTombstone,
                 ConsumerGroupRecord,
-                ShareGroupRecord {
+                ShareGroupRecord,
+                ShareStateRecord {
 
     /** The id of the group. */
     String group();

@@ -41,6 +41,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         if (record instanceof OffsetTombstone tombstone) {
             return offsetKey(tombstone.group(), tombstone.topic(), tombstone.partition());
         }
+        if (record instanceof ShareStateRecord state) {
+            return state.keyBytes();
+        }
         if (record instanceof ShareGroupRecord share) {
             return ShareRecordFormat.key(share);
         }
@@ -60,6 +63,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         }
         if (record instanceof ConsumerGroupRecord consumer) {
             return ConsumerRecordFormat.value(consumer);
+        }
+        if (record instanceof ShareStateRecord state) {
+            return state.valueBytes();
         }
         if (record instanceof ShareGroupRecord share) {
             return ShareRecordFormat.value(share);
@@ -115,6 +121,9 @@ public final class GroupRecordFormat implements RecordFormat<GroupRecord> {
         if (version == GROUP_KEY) {
             String group = Versioned.read(key, GroupMetadataKey::read).group();
             return value == null ? new GroupTombstone(group) : new GroupStored(group, group(value));
+        }
+        if (version == ShareStateRecord.TYPE) {
+            return ShareStateRecord.read(key, value);
         }
         if (ShareRecordFormat.hasType(version)) {
             return ShareRecordFormat.read(key, value);

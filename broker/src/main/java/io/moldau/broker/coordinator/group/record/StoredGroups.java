@@ -33,6 +33,8 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     /** By group; each has at least one record. */
     private final Map<String, StoredShareGroup> shareGroups = new HashMap<>();
 
+    private final StoredShareStates shareStates = new StoredShareStates();
+
     /** Offsets of open transactions. */
     private final PendingRecords<OffsetKey, OffsetCommitted> pending = new PendingRecords<>();
 
@@ -60,6 +62,8 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
             groups.put(stored.group(), stored.stored());
         } else if (record instanceof GroupTombstone tombstone) {
             groups.remove(tombstone.group());
+        } else if (record instanceof ShareStateRecord state) {
+            shareStates.replay(state);
         } else if (record instanceof ShareGroupRecord share) {
             StoredShareGroup group = shareGroups.computeIfAbsent(record.group(), id -> new StoredShareGroup());
             group.replay(share);
@@ -168,6 +172,11 @@ public final class StoredGroups implements CoordinatorState<GroupRecord> {
     /** All share groups, hidden or not, by id; a sorted copy. */
     public Map<String, StoredShareGroup> withShareRecords() {
         return new TreeMap<>(shareGroups);
+    }
+
+    /** The delivery states of all share groups. */
+    public StoredShareStates shareStates() {
+        return shareStates;
     }
 
     /** The committed offsets of a group; may be empty. */

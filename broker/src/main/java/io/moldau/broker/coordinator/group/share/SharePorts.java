@@ -29,6 +29,19 @@ public record SharePorts(
         return now.epoch() >= 0 && now.level(Feature.SHARE) == 0;
     }
 
+    /**
+     * The image, if a topic that it lacks does not exist.
+     *
+     * @throws ApiException COORDINATOR_LOAD_IN_PROGRESS until then
+     */
+    public MetadataImage completeImage() {
+        MetadataImage known = image.get();
+        if (!known.isComplete()) {
+            throw new ApiException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the broker does not know all topics yet");
+        }
+        return known;
+    }
+
     /** Like {@link #requireOn(FinalizedFeatures)}, with the levels of this moment. */
     public void requireOn() {
         requireOn(features.get());
