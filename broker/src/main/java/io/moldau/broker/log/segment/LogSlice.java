@@ -123,6 +123,15 @@ public final class LogSlice implements AutoCloseable {
         return new LogSlice(file, baseOffset, position, (int) (endPosition - position), kind, beginsEmpty, null);
     }
 
+    /**
+     * The batches between two positions in the slice's file. The result is closed in place of this slice.
+     *
+     * @param firstOffset the base offset of the batch at {@code startPosition}, which has records
+     */
+    public LogSlice between(long firstOffset, long startPosition, long endPosition) {
+        return new LogSlice(file, firstOffset, startPosition, (int) (endPosition - startPosition), kind, false, null);
+    }
+
     /** The position of the slice in {@link #channel()}. */
     public long position() {
         return position;

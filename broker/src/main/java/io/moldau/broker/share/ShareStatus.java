@@ -1,0 +1,45 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.share.state.RecordState;
+import io.moldau.broker.share.state.SharePartitionKey;
+import io.moldau.protocol.api.TopicPartition;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A share partition as its leader sees it at one moment.
+ *
+ * @param endOffset the high watermark
+ * @param lag the offsets from the start offset to the high watermark that are not done (KIP-1226)
+ * @param inFlightRecords how many count towards the limit of locks
+ * @param inFlightRanges how many ranges of offsets the leader has in memory
+ * @param unwrittenLetters the records that wait for their dead letters
+ * @param waiters the members whose fetches wait
+ * @param head null if no record from the start offset on was delivered
+ */
+public record ShareStatus(
+        SharePartitionKey key,
+        TopicPartition id,
+        int leaderEpoch,
+        long startOffset,
+        long endOffset,
+        long lag,
+        int inFlightRecords,
+        int inFlightRanges,
+        int lockLimit,
+        int deliveryLimit,
+        long unwrittenLetters,
+        int waiters,
+        SortedMap<String, Integer> locksByMember,
+        @Nullable Head head) {
+
+    /**
+     * The record that holds the start offset back.
+     *
+     * @param member who holds it, if it is acquired
+     * @param sinceMs when it came into this state, in milliseconds since the epoch; a renewal does not count
+     * @param untilMs when its lock or its back-off ends, in milliseconds since the epoch; −1 without either
+     */
+    public record Head(
+            long offset, RecordState state, @Nullable String member, long sinceMs, long untilMs, int deliveryCount) {}
+}
