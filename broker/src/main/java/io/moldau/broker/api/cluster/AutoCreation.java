@@ -117,6 +117,14 @@ public final class AutoCreation {
         return create(BROKER, internal(InternalTopics.TRANSACTIONS, wanted, more), RequestQuotas.NONE);
     }
 
+    /** Requests a topic for dead letters, with the default size and these settings; does nothing at the limit. */
+    public void requestDeadLetters(String name, Map<String, String> configs) {
+        create(
+                BROKER,
+                new NewTopic(name, config.partitions(), config.replicationFactor(), Map.of(), configs),
+                RequestQuotas.NONE);
+    }
+
     private NewTopic ordinary(String name) {
         return new NewTopic(name, config.partitions(), config.replicationFactor(), Map.of(), Map.of());
     }

@@ -84,6 +84,7 @@ public final class ApiPermissions {
             case START_AUDIT -> requires(ALTER_CLUSTER);
             case DESCRIBE_AUDIT -> requires(DESCRIBE_CLUSTER);
             case READ_REPLICA, CHECK_RECALL -> requires(CLUSTER_ACTION);
+            case WRITE_DEAD_LETTERS -> requires(CLUSTER_ACTION);
             case DESCRIBE_PRODUCERS -> inHandler(READ_TOPIC);
 
             // Strays: their names show topics, past the ACLs of topics.

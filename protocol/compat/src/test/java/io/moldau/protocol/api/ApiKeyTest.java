@@ -50,7 +50,8 @@ class ApiKeyTest {
                         range(1070, 1070),
                         range(1080, 1082),
                         range(1090, 1090),
-                        range(1099, 1101))
+                        range(1099, 1101),
+                        range(1119, 1119))
                 .flatMap(IntStream::boxed)
                 .toList();
         assertThat(ApiKey.values()).extracting(key -> (int) key.id()).isEqualTo(expected);
