@@ -110,7 +110,7 @@ class KeyTableTest {
     void topicKeysEqualKafkas() throws IOException {
         assertThat(differences("topic", KeyTable.topic()))
                 .isEqualTo(Map.of(TopicConfig.UNCONFIRMED, "unknown to Kafka", "errors.deadletterqueue.group.enable", "unknown to Kafka"));
-        assertThat(KeyTable.topic().keys()).hasSize(36 + 2);
+        assertThat(KeyTable.topic().keys()).hasSize(36 + 3);
     }
 
     @Test

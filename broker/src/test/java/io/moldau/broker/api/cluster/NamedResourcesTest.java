@@ -131,9 +131,10 @@ class NamedResourcesTest {
 
         byte ofDefault = ConfigSource.DEFAULT_CONFIG.code();
         assertThat(describe(GROUP, "g"))
-                .hasSize(3)
+                .hasSize(16)
                 .noneMatch(DescribeConfigsResourceResult::readOnly)
-                .last()
+                .filteredOn(entry -> entry.name().equals(SESSION))
+                .singleElement()
                 .returns((byte) 8, DescribeConfigsResourceResult::configSource)
                 .returns(
                         List.of(
@@ -151,7 +152,7 @@ class NamedResourcesTest {
             32 | g  | consumer.assignment.interval.ms | 15001       | INVALID_CONFIG  | group.consumer.max.assignment.interval.ms=15000
             32 | g  | consumer.heartbeat.interval.ms  | 45000       | INVALID_CONFIG  | must be below consumer.session.timeout.ms
             32 | g  | consumer.heartbeat.interval.ms  | soon        | INVALID_CONFIG  | =soon
-            32 | g  | share.isolation.level           | x           | INVALID_CONFIG  | share groups
+            32 | g  | share.isolation.level           | x           | INVALID_CONFIG  | read_committed or read_uncommitted
             32 | g  | streams.num.standby.replicas    | 1           | INVALID_CONFIG  | Streams groups
             32 | g  | retention.ms                    | 1           | INVALID_CONFIG  | no key retention.ms
             32 | '' | consumer.session.timeout.ms     | 50000       | INVALID_REQUEST | no name
