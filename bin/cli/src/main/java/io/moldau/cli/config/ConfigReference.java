@@ -58,7 +58,7 @@ public final class ConfigReference implements Callable<Integer> {
                 KeyTable.topic().keys());
         print(
                 "Groups",
-                "Set for one group of the consumer protocol: `moldau config set KEY=VALUE --group GROUP`.",
+                "Set for one share group, or one group of the consumer protocol: `moldau config set KEY=VALUE --group GROUP`.",
                 KeyTable.group().keys());
         print(
                 "Subscriptions",

@@ -23,7 +23,7 @@ final class ResourceOption {
         @Option(
                 names = "--group",
                 paramLabel = "<group>",
-                description = "The configuration of this group of the consumer protocol")
+                description = "The configuration of this share group, or group of the consumer protocol")
         private @Nullable String group;
 
         @Option(

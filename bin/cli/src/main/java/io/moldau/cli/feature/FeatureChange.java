@@ -108,6 +108,12 @@ public abstract class FeatureChange extends AdminCommand {
                                 raises
                                         ? "Consumers may use group.protocol=consumer."
                                         : "Consumers with group.protocol=consumer fail; their offsets stay.");
+            } else if (name.equals(Feature.SHARE.name())) {
+                console.out()
+                        .println(
+                                raises
+                                        ? "At this level consumers may form share groups."
+                                        : "At this level the members of share groups fail; what the groups have acknowledged stays.");
             } else if (name.equals(Feature.REMOTE.name())) {
                 console.out()
                         .println(

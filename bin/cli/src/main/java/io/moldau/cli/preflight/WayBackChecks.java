@@ -3,6 +3,8 @@ package io.moldau.cli.preflight;
 import io.moldau.admin.Admin;
 import io.moldau.admin.FeatureDescription;
 import io.moldau.admin.Futures;
+import io.moldau.admin.GroupListing;
+import io.moldau.admin.PartialResult;
 import io.moldau.admin.QueryAdmin.Answer;
 import io.moldau.admin.UnreachableException;
 import io.moldau.cli.preflight.BrokerFile.Problem;
@@ -42,6 +44,8 @@ record WayBackChecks(Subject subject, Report report) {
 
     private static final int MAX_ANSWER_BYTES = 16 << 20;
     private static final long MIN_DEDUPE_BYTES = 1 << 20;
+    private static final int MIN_SHARE_GROUP_SIZE = 10;
+    private static final int MAX_LOCK_MS = 60_000;
 
     void examine(Admin admin) {
         encoding();
@@ -53,6 +57,7 @@ record WayBackChecks(Subject subject, Report report) {
         }
         if (config != null && subject.file().isWhole()) {
             stricterRules(config.settings());
+            shareKeys(config.settings());
             config.network().listeners().stream()
                     .filter(listener -> listener.security().hasSasl())
                     .forEach(listener -> accessTokens(config, listener.listener()));
@@ -62,9 +67,11 @@ record WayBackChecks(Subject subject, Report report) {
         LiveCluster cluster = subject.cluster();
         if (cluster != null && cluster.brokers().stream().anyMatch(cluster::isMoldau)) {
             features(admin, cluster);
+            shareGroups(admin);
         }
         tiering();
         topics();
+        deadLetterTopics();
     }
 
     private void encoding() {
@@ -183,6 +190,21 @@ record WayBackChecks(Subject subject, Report report) {
         }
     }
 
+    /** Kafka 3.9 checks these keys although it has no share groups, with narrower bounds than Kafka 4. */
+    private void shareKeys(Settings settings) {
+        if (settings.getInt("group.share.max.size") < MIN_SHARE_GROUP_SIZE) {
+            refused("group.share.max.size is below " + MIN_SHARE_GROUP_SIZE, "remove the key");
+        }
+        int lowestMs = settings.getInt("group.share.min.record.lock.duration.ms");
+        int highestMs = Math.min(MAX_LOCK_MS, settings.getInt("group.share.max.record.lock.duration.ms"));
+        int lockMs = settings.getInt("group.share.record.lock.duration.ms");
+        if (lockMs < lowestMs || lockMs > highestMs) {
+            refused(
+                    "group.share.record.lock.duration.ms is not between " + lowestMs + " and " + highestMs,
+                    "remove the keys group.share.*");
+        }
+    }
+
     private void protocol() {
         VersionChecks.protocols(subject, report);
         String value = subject.file().value(InterBrokerProtocol.KEY);
@@ -228,6 +250,24 @@ record WayBackChecks(Subject subject, Report report) {
         if (cluster.facts().cluster().topics().stream()
                 .anyMatch(topic -> topic.name().equals("__transaction_state"))) {
             producers(admin);
+        }
+    }
+
+    /** No obstacle: members need the feature, which is one, and a group without members loses nothing. */
+    private void shareGroups(Admin admin) {
+        List<String> names = report.await("the share groups", admin.groups().list().thenApply(PartialResult::all))
+                .orElse(List.of())
+                .stream()
+                .filter(GroupListing::isShare)
+                .map(GroupListing::group)
+                .toList();
+        if (!names.isEmpty()) {
+            report.warning(
+                    "share_groups",
+                    "there are share groups: " + Check.some(names),
+                    "Kafka 3.9 has none: nothing consumes their queues there, and their state waits unused for Moldau",
+                    "drain the queues and move their consumers to other groups; then moldau group delete "
+                            + Untrusted.word(names.get(0)));
         }
     }
 
@@ -287,6 +327,20 @@ record WayBackChecks(Subject subject, Report report) {
                         "Kafka with ZooKeeper refuses to change the settings of such a topic",
                         "moldau config set --unset " + key + " --topic " + Untrusted.word(topics.get(0)));
             }
+        }
+    }
+
+    private void deadLetterTopics() {
+        String key = "errors.deadletterqueue.group.enable";
+        List<String> topics = subject.storedTopics().stream()
+                .filter(topic -> subject.stored(ConfigEntity.topic(topic)).containsKey(key))
+                .toList();
+        if (!topics.isEmpty()) {
+            report.warning(
+                    "topic_setting",
+                    Check.some(topics) + ": " + key + " is set",
+                    "Kafka refuses to change the settings of a topic that has a key unknown to it",
+                    "moldau config set --unset " + key + " --topic " + Untrusted.word(topics.get(0)));
         }
     }
 

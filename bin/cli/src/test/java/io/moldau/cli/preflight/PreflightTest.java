@@ -600,6 +600,23 @@ class PreflightTest {
     }
 
     @Test
+    void shareGroupsAndTheirSettingsAreNamedOnTheWayBack() throws Exception {
+        runMoldau();
+        admin.groups.group("readers").share("workers");
+        settings("topics/orders", "errors.deadletterqueue.group.enable", "true");
+
+        JsonNode report = report(BACK);
+        assertThat(checks(report, "obstacles")).isEmpty();
+        assertThat(report.path("warnings").toString())
+                .contains("share groups: workers", "--unset errors.deadletterqueue.group.enable --topic orders")
+                .doesNotContain("readers");
+
+        add("group.share.max.size=9", "group.share.record.lock.duration.ms=2000");
+        assertThat(report(BACK).path("obstacles").toString())
+                .contains("group.share.max.size is below 10", "is not between 15000 and 60000");
+    }
+
+    @Test
     void producersThatStillUseTransactionVersion2AreNamed() throws Exception {
         runMoldau();
         topic("__transaction_state", List.of(1, 2, 3), List.of(1, 2, 3));
