@@ -15,6 +15,8 @@ import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
@@ -58,6 +60,9 @@ final class ClientConnection implements ConnectionHandler {
     private volatile boolean closed;
 
     private @Nullable Grants grants;
+
+    /** What ends with this connection; created for the first entry, because few connections have any. */
+    private @Nullable Set<Runnable> dependants;
 
     /** Whether the connection reads frames; false while a request waits for its turn. */
     private boolean reading = true;
@@ -114,6 +119,18 @@ final class ClientConnection implements ConnectionHandler {
             grants = new Grants();
         }
         return grants;
+    }
+
+    /** See {@link Request#onConnectionEnd}. */
+    Runnable onEnd(Runnable task) {
+        if (closed) {
+            loop.execute(task);
+            return () -> {};
+        }
+        Set<Runnable> tasks = dependants == null ? new LinkedHashSet<>() : dependants;
+        dependants = tasks;
+        tasks.add(task);
+        return () -> tasks.remove(task);
     }
 
     /** Lets the requests begin that have waited behind one that was undecided. */
@@ -373,6 +390,9 @@ final class ClientConnection implements ConnectionHandler {
         authenticator.onClosed(cause);
         unsent.forEach(unread::remove);
         unanswered.clear().forEach(Request::abandon);
+        if (dependants != null) {
+            dependants.forEach(loop::execute);
+        }
         onEnd.accept(this);
     }
 }

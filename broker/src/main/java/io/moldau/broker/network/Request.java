@@ -387,6 +387,22 @@ public final class Request {
         return connection::isClosed;
     }
 
+    /**
+     * Runs {@code task} on the connection's loop when the connection has ended, also long after this request. On that
+     * loop.
+     *
+     * @return cancels the task, unless the connection has ended; on the same loop
+     */
+    public Runnable onConnectionEnd(Runnable task) {
+        loop().assertOnLoop();
+        return connection.onEnd(task);
+    }
+
+    /** The loop of the connection, for state that outlives this request. */
+    public Loop connectionLoop() {
+        return connection.loop();
+    }
+
     /** Whether the client is still connected, as far as this broker has noticed. Any thread. */
     public boolean isAwaited() {
         return !abandoned;

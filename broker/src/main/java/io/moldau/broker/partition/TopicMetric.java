@@ -17,6 +17,11 @@ public enum TopicMetric {
     FETCH_REQUESTS("TotalFetchRequestsPerSec"),
     FAILED_PRODUCE_REQUESTS("FailedProduceRequestsPerSec"),
     FAILED_FETCH_REQUESTS("FailedFetchRequestsPerSec"),
+    /** One for each topic in a request, like the next three. */
+    SHARE_FETCH_REQUESTS("TotalShareFetchRequestsPerSec"),
+    FAILED_SHARE_FETCH_REQUESTS("FailedShareFetchRequestsPerSec"),
+    SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec"),
+    FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec"),
     /** Records that were stored in another format than they were sent in. */
     PRODUCE_CONVERSIONS("ProduceMessageConversionsPerSec"),
     /** Records that were converted for consumers of formats 0 and 1. */

@@ -144,7 +144,7 @@ final class LimitedRequest implements RequestQuotas {
             return response;
         }
         Quota fetch = applied.fetch();
-        if (fetch != null && header.apiKey() == ApiKey.FETCH) {
+        if (fetch != null && (header.apiKey() == ApiKey.FETCH || header.apiKey() == ApiKey.SHARE_FETCH)) {
             int delayMs = fetchRefusedMs > 0 ? fetchRefusedMs : fetch.take(response.size(version));
             connection.onFetchResponse(fetch, delayMs);
             delay(fetch, delayMs);

@@ -15,12 +15,12 @@ import java.nio.channels.FileChannel;
  * Records in a segment file, for a response. {@link #writeTo} passes the slice to the frame, which closes it when its
  * bytes are sent; {@link #release} closes the slice if the records are never written. On the loop of the connection.
  */
-final class FileRecords implements Records {
+public final class FileRecords implements Records {
 
     private final LogSlice slice;
     private boolean written;
 
-    FileRecords(LogSlice slice) {
+    public FileRecords(LogSlice slice) {
         this.slice = slice;
     }
 
@@ -30,7 +30,7 @@ final class FileRecords implements Records {
     }
 
     /** Closes the slice, unless it was written. */
-    void release() {
+    public void release() {
         if (!written) {
             written = true;
             slice.close();

@@ -78,6 +78,7 @@ public final class ApiPermissions {
             // Records
             case PRODUCE -> inHandler(WRITE_TRANSACTIONAL_ID, WRITE_TOPIC);
             case FETCH -> inHandler(CLUSTER_ACTION, READ_TOPIC);
+            case SHARE_FETCH, SHARE_ACKNOWLEDGE -> inHandler(READ_GROUP, READ_TOPIC);
             case DESCRIBE_RETENTION -> inHandler(DESCRIBE_TOPIC);
             case LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH -> inHandler(CLUSTER_ACTION, DESCRIBE_TOPIC);
             case DELETE_RECORDS -> inHandler(DELETE_TOPIC);

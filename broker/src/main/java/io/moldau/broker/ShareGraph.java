@@ -1,0 +1,80 @@
+package io.moldau.broker;
+
+import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.share.DeliveryPorts;
+import io.moldau.broker.api.share.ShareAcknowledgeHandler;
+import io.moldau.broker.api.share.ShareFetchHandler;
+import io.moldau.broker.api.share.ShareSessions;
+import io.moldau.broker.metadata.FeatureLevels;
+import io.moldau.broker.metrics.MetricGroup;
+import io.moldau.broker.metrics.MetricTable;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionShard;
+import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.share.DeadLetters;
+import io.moldau.broker.share.ShareShard;
+import io.moldau.broker.share.state.ShareStateStore;
+import io.moldau.config.Feature;
+import io.moldau.config.ShareSettings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The part of a broker's graph that delivers the records of its partitions to the members of share groups. */
+final class ShareGraph implements Part {
+    private final Map<PartitionShard, ShareShard> shards = new LinkedHashMap<>();
+    private final ShareSessions sessions;
+    private final List<ApiHandler<?>> handlers = new ArrayList<>();
+
+    ShareGraph(BrokerContext broker, Partitions partitions, GroupGraph groups, FeatureLevels features) {
+        BrokerPorts ports = broker.ports();
+        Function<String, ShareSettings> settings = broker.configs().groups()::share;
+        DeadLetters letters = new DeadLetters() {
+            @Override
+            public boolean areWantedBy(String group) {
+                return false;
+            }
+
+            @Override
+            public void write(String group, Partition source, List<Letter> letters, Consumer<Boolean> done) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        for (PartitionShard shard : partitions.shards()) {
+            ShareStateStore store = groups.shareStates(shard.loop());
+            shards.put(shard, new ShareShard(shard, ports.clock(), ports.readThreads(), store, letters, settings));
+        }
+        this.sessions = new ShareSessions(ports.heapBytes());
+        features.listen(() -> {
+            if (features.inForce().level(Feature.SHARE) == 0) {
+                sessions.endAll();
+            }
+        });
+        var delivery = new DeliveryPorts(
+                broker::image,
+                features::inForce,
+                settings,
+                id -> Objects.requireNonNull(shards.get(partitions.shardOf(id))),
+                sessions,
+                partitions.metrics());
+        handlers.add(new ShareFetchHandler(delivery, broker.config().network().maxFetchBytes()));
+        handlers.add(new ShareAcknowledgeHandler(delivery));
+    }
+
+    @Override
+    public List<ApiHandler<?>> handlers() {
+        return handlers;
+    }
+
+    @Override
+    public void addMetrics(MetricTable table) {
+        MetricGroup cache = table.server("ShareSessionCache");
+        cache.gauge("ShareSessionsCount", sessions::count);
+        cache.gauge("SharePartitionsCount", sessions::partitions);
+        cache.meter("ShareSessionEvictionsPerSec", sessions::evictions);
+    }
+}
