@@ -13,6 +13,7 @@ import io.moldau.broker.partition.ReadResult;
 import io.moldau.broker.partition.Reader;
 import io.moldau.config.ShareSettings;
 import io.moldau.protocol.api.ErrorCode;
+import io.moldau.protocol.record.InvalidBatchException;
 import io.moldau.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.util.Comparator;
@@ -166,12 +167,12 @@ final class ShareReader {
                 long first = Math.max(next, batch.baseOffset());
                 long last = batch.lastOffset();
                 // No checksum covers a base offset, and the start offset must not follow a damaged one.
-                if (last >= end || last < next) {
-                    break;
-                } else if (firstOffset >= 0 && cursor.position() - endPosition > MAX_IDLE_BYTES) {
+                boolean isDamaged = last >= end || last < next;
+                if (isDamaged || (firstOffset >= 0 && cursor.position() - endPosition > MAX_IDLE_BYTES)) {
                     break;
                 }
-                if (!batch.isLegacy() && (batch.isControl() || cursor.isEmptyBatch() || (aborts != null && aborts.has(batch)))) {
+                boolean isAborted = aborts != null && !batch.isLegacy() && aborts.has(batch);
+                if (isAborted || cursor.isEmptyBatch() || (!batch.isLegacy() && batch.isControl())) {
                     first = last + 1;
                 }
                 if (first > next) {
@@ -191,9 +192,9 @@ final class ShareReader {
             if (warm) {
                 warmLast = Math.max(warmLast, next);
                 warmBytes -= cursor.nextPosition() - slice.position();
-                warmBytes = cursor.hasRest() && warmBytes >= cursor.sizeInBytes() ? warmBytes : 0;
+                warmBytes = warmBytes >= cursor.sizeInBytes() ? warmBytes : 0;
             }
-        } catch (CorruptSegmentException e) {
+        } catch (CorruptSegmentException | InvalidBatchException e) {
             // The read that begins at the damage reports it.
             error = next == from ? ErrorCode.CORRUPT_MESSAGE : error;
         } catch (IOException e) {
