@@ -49,9 +49,13 @@ class ShareOffsetsStoriesTest {
     @Test
     void theLagOfAGroupThatReadsCommittedEndsAtTheFirstOpenTransaction() {
         produce(2, "");
-        assertThat(cluster.errors(ApiKey.INIT_PRODUCER_ID, 1, "transactionTimeoutMs=900000"))
-                .isEmpty();
-        assertThat(cluster.errors(ApiKey.ADD_PARTITIONS_TO_TXN, 3, "")).isEmpty();
+        // The sample batch is producer 7's.
+        for (int i = 0; i < 7; i++) {
+            cluster.ask(ApiKey.INIT_PRODUCER_ID, 1, "transactionalId=null");
+        }
+        assertThat(cluster.ask(ApiKey.INIT_PRODUCER_ID, 1, "transactionTimeoutMs=900000"))
+                .contains("producerId=7,");
+        assertThat(cluster.errors(ApiKey.ADD_PARTITIONS_TO_TXN, 3, "v3AndBelowProducerId=7")).isEmpty();
         produce(1, "records=transactional");
         assertThat(alter("startOffset=0")).isEmpty();
         assertThat(describe("")).contains("lag=3,");
@@ -69,7 +73,7 @@ class ShareOffsetsStoriesTest {
     @Test
     void whatDoesNotExistIsNamed() {
         assertThat(delete("")).containsExactly(ErrorCode.GROUP_ID_NOT_FOUND);
-        assertThat(alter("topicName=missing")).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(alter("topicName=t2")).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(alter("partitionIndex=-1")).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(alter("startOffset=-2")).containsExactly(ErrorCode.INVALID_REQUEST);
         assertThat(delete("")).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -87,6 +91,13 @@ class ShareOffsetsStoriesTest {
         assertThat(alter("startOffset=0")).containsExactly(ErrorCode.NON_EMPTY_GROUP);
         assertThat(delete("")).containsExactly(ErrorCode.NON_EMPTY_GROUP);
         assertThat(describe("")).contains("startOffset=1,");
+    }
+
+    @Test
+    void anAssignedPartitionIsListedBeforeItsFirstFetch() {
+        assertThat(cluster.errors(ApiKey.SHARE_GROUP_HEARTBEAT, 1, "")).isEmpty();
+
+        assertThat(describe("topics=null")).contains(cluster.topicId(), "startOffset=-1, leaderEpoch=0, lag=-1,");
     }
 
     @Test

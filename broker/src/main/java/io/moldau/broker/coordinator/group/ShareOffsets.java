@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.group.common.Groups;
 import io.moldau.broker.coordinator.group.common.ShardContext;
 import io.moldau.broker.coordinator.group.record.GroupRecord;
 import io.moldau.broker.coordinator.group.record.ShareStateRecord;
+import io.moldau.broker.coordinator.group.record.StoredShareGroup;
 import io.moldau.broker.coordinator.group.record.StoredShareState;
 import io.moldau.broker.coordinator.group.share.ShareGroups;
 import io.moldau.broker.share.state.SharePartitionKey;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShareOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(ShareOffsets.class);
+    private static final StoredShareState UNREAD =
+            new StoredShareState("", 0, 0, 0, 0, new ShareState(0, ShareState.UNSET, List.of()));
 
     private final ShardContext context;
     private final Groups groups;
@@ -49,11 +52,19 @@ public final class ShareOffsets {
      */
     public record Reset(String topic, Uuid topicId, int partition, long startOffset) {}
 
-    /** Replies with the states of a group; an unknown group has none. */
+    /** Replies with the states of a group, also of the assigned partitions that nobody has fetched; none if it is unknown. */
     public void describe(String id, BiConsumer<SortedMap<SharePartitionKey, StoredShareState>, ErrorCode> reply) {
         context.loop().assertOnLoop();
         SortedMap<SharePartitionKey, StoredShareState> states =
                 context.stored().shareStates().of(id);
+        StoredShareGroup group = context.stored().shareGroup(id);
+        if (group != null) {
+            group.members().values().stream()
+                    .flatMap(member -> member.assigned().stream())
+                    .forEach(topic -> topic.partitions()
+                            .forEach(partition ->
+                                    states.putIfAbsent(new SharePartitionKey(id, topic.topicId(), partition), UNREAD)));
+        }
         context.journal().awaitReplicated(error -> reply.accept(states, GroupErrors.ofReading(error)));
     }
 
