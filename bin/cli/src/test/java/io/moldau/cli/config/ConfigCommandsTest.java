@@ -61,10 +61,10 @@ class ConfigCommandsTest {
                 .isZero();
         assertThat(run(ConfigSet::new, "metrics=*", "--subscription", "s")).isZero();
         assertThat(console.err()).isEmpty();
-        assertThat(run(ConfigSet::new, "share.isolation.level=read_committed", "--group", "7"))
+        assertThat(run(ConfigSet::new, "streams.num.standby.replicas=1", "--group", "7"))
                 .isOne();
 
-        assertThat(console.err()).contains("share groups");
+        assertThat(console.err()).contains("Streams groups");
         assertThat(admin.configs.of(ConfigResource.group("7")))
                 .isEqualTo(Map.of("consumer.session.timeout.ms", "50000"));
         assertThat(admin.configs.of(ConfigResource.subscription("s"))).isEqualTo(Map.of("metrics", "*"));
