@@ -123,7 +123,7 @@ public final class Broker {
         quorum.ifPresent(parts::add);
         this.telemetry = TelemetryGraph.of(context);
         parts.add(telemetry);
-        parts.add(new ShareGraph(context, partitions, groups, features));
+        parts.add(new ShareGraph(context, partitions, groups, control.creation(), features));
         parts.add(PluginGraph.of(context));
         parts.add(RestoreGraph.of(context, control, relations, security.acls(), features));
         TierGraph tier = null;

@@ -1,18 +1,23 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.ApiHandler;
+import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.share.DeliveryPorts;
 import io.moldau.broker.api.share.ShareAcknowledgeHandler;
 import io.moldau.broker.api.share.ShareFetchHandler;
 import io.moldau.broker.api.share.ShareSessions;
+import io.moldau.broker.api.share.WriteDeadLettersHandler;
 import io.moldau.broker.metadata.FeatureLevels;
 import io.moldau.broker.metrics.MetricGroup;
 import io.moldau.broker.metrics.MetricTable;
-import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionShard;
 import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.share.DeadLetters;
 import io.moldau.broker.share.ShareShard;
+import io.moldau.broker.share.letters.LetterAlarm;
+import io.moldau.broker.share.letters.LetterCalls;
+import io.moldau.broker.share.letters.LetterPorts;
+import io.moldau.broker.share.letters.LetterTopics;
+import io.moldau.broker.share.letters.LetterWriter;
 import io.moldau.broker.share.state.ShareStateStore;
 import io.moldau.config.Feature;
 import io.moldau.config.ShareSettings;
@@ -21,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The part of a broker's graph that delivers the records of its partitions to the members of share groups. */
@@ -30,22 +34,28 @@ final class ShareGraph implements Part {
     private final ShareSessions sessions;
     private final List<ApiHandler<?>> handlers = new ArrayList<>();
 
-    ShareGraph(BrokerContext broker, Partitions partitions, GroupGraph groups, FeatureLevels features) {
+    ShareGraph(BrokerContext broker, Partitions partitions, GroupGraph groups, AutoCreation creation, FeatureLevels features) {
         BrokerPorts ports = broker.ports();
         Function<String, ShareSettings> settings = broker.configs().groups()::share;
-        DeadLetters letters = new DeadLetters() {
-            @Override
-            public boolean areWantedBy(String group) {
-                return false;
-            }
-
-            @Override
-            public void write(String group, Partition source, List<Letter> letters, Consumer<Boolean> done) {
-                throw new UnsupportedOperationException();
-            }
-        };
+        var letterTopics = new LetterTopics(
+                () -> broker.configs().broker().get().settings(),
+                broker.configs().topics()::of,
+                broker::image,
+                creation::requestDeadLetters,
+                partitions);
+        var letterPorts = new LetterPorts(
+                settings,
+                letterTopics,
+                new LetterAlarm(broker.loop(), ports.alarms()),
+                ports.clock(),
+                ports.readThreads(),
+                ports.conversionThreads());
+        handlers.add(new WriteDeadLettersHandler(letterTopics));
         for (PartitionShard shard : partitions.shards()) {
             ShareStateStore store = groups.shareStates(shard.loop());
+            var leaders = new LetterCalls(
+                    broker.id(), shard.loop(), letterTopics, broker::address, broker.dialer(), ports.random());
+            var letters = new LetterWriter(shard.loop(), letterPorts, leaders);
             shards.put(shard, new ShareShard(shard, ports.clock(), ports.readThreads(), store, letters, settings));
         }
         this.sessions = new ShareSessions(ports.heapBytes());
