@@ -1,5 +1,7 @@
 package io.moldau.cli.coordinator;
 
+import io.moldau.broker.coordinator.group.record.ShareStateRecord;
+import io.moldau.broker.coordinator.group.record.ShareGroupRecord;
 import io.moldau.broker.coordinator.group.GroupCoordinatorKind;
 import io.moldau.broker.coordinator.group.record.CommittedOffset;
 import io.moldau.broker.coordinator.group.record.ConsumerGroupRecord;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A readable form of one record of a coordinator's log.
  *
  * @param group to which it belongs; empty for other records
- * @param name the key: {@code subscriber/<group>}, {@code commit/<group>/<topic>-<partition>}, {@code consumer/<group>/...}, or {@code
+ * @param name the key: {@code subscriber/<group>}, {@code commit/<group>/<topic>-<partition>}, {@code consumer/<group>/...}, {@code share/<group>/...}, or {@code
  *     transaction/<transactional id>}
  * @param content the value; "forgotten" for a tombstone
  */
@@ -86,6 +88,12 @@ public record ReadableRecord(String group, String name, String content) {
         }
         if (record instanceof ConsumerGroupRecord consumer) {
             return ReadableConsumerRecords.of(consumer);
+        }
+        if (record instanceof ShareGroupRecord share) {
+            return ReadableShareRecords.of(share);
+        }
+        if (record instanceof ShareStateRecord state) {
+            return ReadableShareRecords.of(state);
         }
         OffsetTombstone tombstone = (OffsetTombstone) record;
         return commit(tombstone.group(), tombstone.topic(), tombstone.partition(), TOMBSTONE);
