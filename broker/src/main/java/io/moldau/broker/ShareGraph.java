@@ -1,5 +1,9 @@
 package io.moldau.broker;
 
+import io.moldau.broker.inspect.relations.Source;
+import io.moldau.broker.api.share.DescribeShareDeliveriesHandler;
+import io.moldau.broker.inspect.snapshot.ShareRelations;
+import io.moldau.broker.metrics.ShareMetrics;
 import io.moldau.broker.api.ApiHandler;
 import io.moldau.broker.api.cluster.AutoCreation;
 import io.moldau.broker.api.share.DeliveryPorts;
@@ -31,10 +35,12 @@ import java.util.function.Function;
 /** The part of a broker's graph that delivers the records of its partitions to the members of share groups. */
 final class ShareGraph implements Part {
     private final Map<PartitionShard, ShareShard> shards = new LinkedHashMap<>();
+    private final BrokerContext broker;
     private final ShareSessions sessions;
     private final List<ApiHandler<?>> handlers = new ArrayList<>();
 
     ShareGraph(BrokerContext broker, Partitions partitions, GroupGraph groups, AutoCreation creation, FeatureLevels features) {
+        this.broker = broker;
         BrokerPorts ports = broker.ports();
         Function<String, ShareSettings> settings = broker.configs().groups()::share;
         var letterTopics = new LetterTopics(
@@ -73,6 +79,7 @@ final class ShareGraph implements Part {
                 partitions.metrics());
         handlers.add(new ShareFetchHandler(delivery, broker.config().network().maxFetchBytes()));
         handlers.add(new ShareAcknowledgeHandler(delivery));
+        handlers.add(new DescribeShareDeliveriesHandler(List.copyOf(shards.values()), ports.clock()));
     }
 
     @Override
@@ -86,5 +93,11 @@ final class ShareGraph implements Part {
         cache.gauge("ShareSessionsCount", sessions::count);
         cache.gauge("SharePartitionsCount", sessions::partitions);
         cache.meter("ShareSessionEvictionsPerSec", sessions::evictions);
+        new ShareMetrics(table, List.copyOf(shards.values()), broker.loop()).register();
+    }
+
+    @Override
+    public List<Source<?>> relations() {
+        return new ShareRelations(broker.id(), broker.loop(), broker.ports().clock(), List.copyOf(shards.values())).sources();
     }
 }

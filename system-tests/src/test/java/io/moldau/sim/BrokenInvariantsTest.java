@@ -1,5 +1,12 @@
 package io.moldau.sim;
 
+import io.moldau.broker.relations.Row;
+import io.moldau.protocol.relations.Relation;
+import io.moldau.protocol.relations.View;
+import io.moldau.broker.inspect.relations.Catalog;
+import io.moldau.broker.inspect.relations.Source;
+import java.util.concurrent.CompletableFuture;
+import java.util.HashMap;
 import static io.moldau.sim.RuledCluster.LIMIT_MS;
 import static io.moldau.sim.RuledCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -151,6 +158,35 @@ class BrokenInvariantsTest {
         world.runUntil(world.operator()::isDone, LIMIT_MS, world.operator());
         // A coordinator may wait for more changes before it computes targets.
         world.runFor(1_000);
+    }
+
+    @Test
+    void aShareGroupThatStartsBeyondTheLog() {
+        report("share_offsets", Map.of("group_id", "workers", "topic", "orders", "partition", 0L, "start_offset", 7L));
+
+        assertNamed("commit_within_log group_id=workers topic=orders partition=0 committed_offset=7");
+    }
+
+    @Test
+    void aLockThatDoesNotEnd() {
+        Map<String, Object> row = new HashMap<>(Map.of("group_id", "workers", "topic", "orders", "partition", 0L, "start_offset", 7L, "oldest_member_id", "slow", "oldest_state", "acquired", "oldest_left_ms", -500L));
+        report("share_partitions", row);
+        world.runFor(NAMED_WITHIN_MS);
+        assertThat(RuledCluster.violations(world)).isEmpty();
+
+        row.put("oldest_left_ms", -1_500L);
+
+        assertNamed("lock_within_timeout group_id=workers topic=orders partition=0 member_id=slow");
+    }
+
+    /** Lets a broker report one row in place of its own; the other columns are null. */
+    private void report(String name, Map<String, Object> row) {
+        Catalog catalog = cluster.broker(cluster.other()).relations().catalog();
+        Relation relation = Objects.requireNonNull(catalog.sources().get(name)).relation();
+        catalog.registerFixed(() -> List.of(new Source<>(
+                View.ofRows(relation),
+                Source.Scope.EACH_BROKER,
+                () -> CompletableFuture.completedFuture(List.of(Row.of(relation.columnNames().stream().map(row::get).toArray()))))));
     }
 
     @Test

@@ -30,14 +30,17 @@ public record CoordinatorMetrics(MetricTable table) {
         MetricGroup coordinator = table.server("group-coordinator-metrics");
         count(coordinator, "group-count", GroupCounts::groups, "protocol", "classic");
         count(coordinator, "group-count", GroupCounts::consumerGroups, "protocol", "consumer");
+        count(coordinator, "group-count", GroupCounts::shareGroups, "protocol", "share");
         for (String state : List.of("Empty", "Assigning", "Reconciling", "Stable", "Dead")) {
-            count(
-                    coordinator,
-                    "consumer-group-count",
-                    all -> all.consumerByState().getOrDefault(state, 0),
-                    "state",
-                    state);
+            Attributes inState = new Attributes(table.clock())
+                    .value("consumer-group-count", () -> (long) table.snapshot().groups().consumerByState().getOrDefault(state, 0));
+            if (!state.equals("Assigning") && !state.equals("Reconciling")) {
+                inState.value("share-group-count", () -> (long) table.snapshot().groups().shareByState().getOrDefault(state, 0));
+            }
+            coordinator.attributes(inState, "state", state);
         }
+        
+        
         coordinator.attributes(loading(GroupCoordinatorKind.TOPIC)
                 .rate("offset-commit-count", "offset-commit-rate", () -> counts.get(GroupMetric.OFFSETS_COMMITTED))
                 .rate(
@@ -52,7 +55,8 @@ public record CoordinatorMetrics(MetricTable table) {
                 .rate(
                         "consumer-group-rebalance-count",
                         "consumer-group-rebalance-rate",
-                        () -> counts.get(GroupMetric.CONSUMER_REBALANCES)));
+                        () -> counts.get(GroupMetric.CONSUMER_REBALANCES))
+                .rate("share-group-rebalance-count", "share-group-rebalance-rate", () -> counts.get(GroupMetric.SHARE_REBALANCES)));
     }
 
     private void count(MetricGroup type, String attribute, ToLongFunction<GroupCounts> count, String... tags) {

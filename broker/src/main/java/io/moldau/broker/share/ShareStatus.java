@@ -1,5 +1,10 @@
 package io.moldau.broker.share;
 
+import io.moldau.protocol.runtime.Gather;
+import io.moldau.protocol.runtime.Loop;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.List;
 import io.moldau.broker.share.state.RecordState;
 import io.moldau.broker.share.state.SharePartitionKey;
 import io.moldau.protocol.api.TopicPartition;
@@ -32,6 +37,20 @@ public record ShareStatus(
         int waiters,
         SortedMap<String, Integer> locksByMember,
         @Nullable Head head) {
+
+    /** How many records the members hold. */
+    public int locks() {
+        return locksByMember.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    /** Collects the share partitions of some groups from their loops. Begins and ends on {@code loop}. */
+    public static void gather(List<ShareShard> shards, Predicate<String> groups, Loop loop, Consumer<List<ShareStatus>> done) {
+        Gather.<ShareShard, List<ShareStatus>>each(
+                loop,
+                shards,
+                (shard, found) -> shard.loop().execute(() -> found.accept(shard.status())),
+                all -> done.accept(all.stream().flatMap(List::stream).filter(each -> groups.test(each.key().group())).toList()));
+    }
 
     /**
      * The record that holds the start offset back.

@@ -9,13 +9,14 @@ import java.util.Map;
  *
  * @param byState classic groups by Kafka's names of their states
  * @param consumerByState likewise those of the consumer protocol
+ * @param shareByState likewise the share groups
  * @param offsets committed offsets of all groups
  */
-public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> consumerByState, int offsets) {
+public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> consumerByState, Map<String, Integer> shareByState, int offsets) {
 
-    /** Counts without groups of the consumer protocol. */
+    /** Counts of classic groups alone. */
     public GroupCounts(Map<String, Integer> byState, int offsets) {
-        this(byState, Map.of(), offsets);
+        this(byState, Map.of(), Map.of(), offsets);
     }
 
     /** The number of classic groups. */
@@ -28,6 +29,11 @@ public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> con
         return consumerByState.values().stream().mapToInt(Integer::intValue).sum();
     }
 
+    /** The number of share groups. */
+    public int shareGroups() {
+        return shareByState.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     public int inState(String state) {
         return byState.getOrDefault(state, 0);
     }
@@ -36,12 +42,14 @@ public record GroupCounts(Map<String, Integer> byState, Map<String, Integer> con
     public static GroupCounts sum(List<GroupCounts> shards) {
         Map<String, Integer> all = new HashMap<>();
         Map<String, Integer> consumer = new HashMap<>();
+        Map<String, Integer> share = new HashMap<>();
         int offsets = 0;
         for (GroupCounts shard : shards) {
             shard.byState().forEach((state, groups) -> all.merge(state, groups, Integer::sum));
             shard.consumerByState().forEach((state, groups) -> consumer.merge(state, groups, Integer::sum));
+            shard.shareByState().forEach((state, groups) -> share.merge(state, groups, Integer::sum));
             offsets += shard.offsets();
         }
-        return new GroupCounts(all, consumer, offsets);
+        return new GroupCounts(all, consumer, share, offsets);
     }
 }

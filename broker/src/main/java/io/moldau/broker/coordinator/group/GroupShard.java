@@ -1,5 +1,8 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.record.StoredShareState;
+import io.moldau.broker.share.state.SharePartitionKey;
+import java.util.ArrayList;
 import io.moldau.broker.coordinator.ActiveCoordinator;
 import io.moldau.broker.coordinator.TransactionalProducer;
 import io.moldau.broker.coordinator.group.classic.ClassicGroups;
@@ -182,7 +185,7 @@ public final class GroupShard implements ActiveCoordinator {
     /** Describes every group of this partition. */
     public List<GroupStatus> describeAll() {
         context.loop().assertOnLoop();
-        return views.describeAll();
+        return views.describeAll(shareGroups());
     }
 
     /** The members of this partition's groups whose rebalance timeout runs. */
@@ -195,6 +198,14 @@ public final class GroupShard implements ActiveCoordinator {
     public List<GroupOffset> allOffsets() {
         context.loop().assertOnLoop();
         return views.offsets();
+    }
+
+    /** The stored delivery states of every share group of this partition. */
+    public List<Map.Entry<SharePartitionKey, StoredShareState>> allShareStates() {
+        context.loop().assertOnLoop();
+        List<Map.Entry<SharePartitionKey, StoredShareState>> all = new ArrayList<>();
+        context.stored().shareStates().forEach((key, stored) -> all.add(Map.entry(key, stored)));
+        return all;
     }
 
     /** Counts the groups of this partition. */

@@ -62,9 +62,9 @@ final class GroupViews {
         return ids;
     }
 
-    List<GroupStatus> describeAll() {
+    List<GroupStatus> describeAll(ShareGroups shares) {
         return ids().stream()
-                .map(id -> new GroupStatus(describe(id), generation(id), consumer.find(id)))
+                .map(id -> new GroupStatus(describe(id), generation(id), consumer.find(id), shares.find(id)))
                 .toList();
     }
 
@@ -125,7 +125,9 @@ final class GroupViews {
                 .count();
         others.merge(Group.EMPTY, empty, Integer::sum);
         classic.merge(Group.EMPTY, context.stored().groupCount() - loaded - empty, Integer::sum);
-        return new GroupCounts(classic, others, context.stored().offsetCount());
+        Map<String, Integer> shares = new HashMap<>();
+        context.stored().shareGroupIds().forEach(id -> shares.merge(summary(id).groupState(), 1, Integer::sum));
+        return new GroupCounts(classic, others, shares, context.stored().offsetCount());
     }
 
     private static Set<String> inLowerCase(List<String> words) {

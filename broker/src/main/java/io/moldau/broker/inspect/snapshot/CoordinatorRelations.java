@@ -1,5 +1,11 @@
 package io.moldau.broker.inspect.snapshot;
 
+import io.moldau.broker.coordinator.group.share.ShareGroups;
+import io.moldau.protocol.api.MemberStatus;
+import io.moldau.broker.share.state.ShareState;
+import io.moldau.broker.coordinator.group.record.StoredShareState;
+import io.moldau.broker.share.state.SharePartitionKey;
+import java.util.Map;
 import static java.util.Objects.requireNonNull;
 
 import io.moldau.broker.coordinator.ActiveCoordinator;
@@ -47,7 +53,9 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                 described(groups, subscriptions(), CoordinatorRelations::subscriptionsOf),
                 // The rules sample it, and need no second description of all groups for that.
                 new Source<>(awaitedMembers(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::awaitedMembers)),
-                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)));
+                new Source<>(offsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allOffsets)),
+                described(groups, shareAssignments(), CoordinatorRelations::shareAssignmentsOf),
+                new Source<>(shareOffsets(), Scope.EACH_BROKER, () -> collect(groups, GroupShard::allShareStates)));
     }
 
     public List<Source<?>> ofTransactions(Coordinators<TransactionCoordinator> transactions) {
@@ -88,6 +96,10 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     private GroupRow row(GroupStatus status) {
         DescribedGroup group = status.description();
         var consumer = status.consumer();
+        var share = status.share();
+        if (share != null) {
+            return new GroupRow(share.groupId(), brokerId, share.groupState(), ShareGroups.TYPE, share.assignorName(), share.groupEpoch(), share.members().size(), share.assignmentEpoch());
+        }
         return new GroupRow(
                 group.groupId(),
                 brokerId,
@@ -113,6 +125,13 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                             DescribedMembers.partitions(member.assignment()),
                             DescribedMembers.status(member, consumer.assignmentEpoch())));
         }
+        var share = status.share();
+        if (share != null) {
+            return share.members().stream().map(member -> {
+                MemberStatus known = DescribedMembers.status(member, share.assignmentEpoch());
+                return new MemberRow(share.groupId(), member.memberId(), null, member.clientId(), member.clientHost(), known.target(), known, true);
+            });
+        }
         boolean isOfConsumers = group.protocolType().equals(ConsumerAssignment.PROTOCOL_TYPE);
         return group.members().stream()
                 .map(member -> new MemberRow(
@@ -125,7 +144,16 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                         null));
     }
 
+    /** Apart from those of other groups, in which a partition has one owner. */
+    private static Stream<AssignmentRow> shareAssignmentsOf(GroupStatus status) {
+        return status.share() == null ? Stream.empty() : partitionsOf(status);
+    }
+
     private static Stream<AssignmentRow> assignmentsOf(GroupStatus status) {
+        return status.share() == null ? partitionsOf(status) : Stream.empty();
+    }
+
+    private static Stream<AssignmentRow> partitionsOf(GroupStatus status) {
         return membersOf(status)
                 .flatMap(member -> member.assignment().stream()
                         .map(partition -> new AssignmentRow(member, status.generation(), partition)));
@@ -134,7 +162,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     private View<AssignmentRow> assignments() {
         return View.<AssignmentRow>named(
                         "assignments",
-                        "A partition that a member owns or still revokes; of a classic group only while it is stable")
+                        "A partition that a member owns or still revokes; of a classic group only while it is stable, and never of a share group")
                 .integer("broker", "The coordinator of the group", row -> brokerId)
                 .text("group_id", "The name of the group", row -> row.member().group())
                 .integer("generation", "The generation or the epoch of the group", AssignmentRow::generation)
@@ -161,8 +189,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     }
 
     private static Stream<SubscriptionRow> subscriptionsOf(GroupStatus status) {
-        return status.consumer() == null
-                ? Stream.empty()
+        return status.consumer() == null && status.share() == null ? Stream.empty()
                 : membersOf(status)
                         .flatMap(member -> requireNonNull(member.status()).topics().stream()
                                 .map(topic -> new SubscriptionRow(member, topic)));
@@ -171,7 +198,7 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
     /** Not a column of the members, because rows are hidden by their topic from those who may not describe it. */
     private static View<SubscriptionRow> subscriptions() {
         return View.<SubscriptionRow>named(
-                        "subscriptions", "A topic that a member of a group of the type consumer subscribes to by name")
+                        "subscriptions", "A topic that a member of a group of the type consumer or share subscribes to by name")
                 .text("group_id", "The name of the group", row -> row.member().group())
                 .text("member_id", "The id of the member", row -> row.member().memberId())
                 .text("topic", "The name of the topic, which need not exist", SubscriptionRow::topic);
@@ -201,6 +228,26 @@ public record CoordinatorRelations(int brokerId, Loop loop, long heapBytes) {
                         "committed_at",
                         "When the group committed it",
                         row -> row.committed().commitTimestampMs());
+    }
+
+    private static View<AssignmentRow> shareAssignments() {
+        return View.<AssignmentRow>named("share_assignments", "A partition from which a member of a share group may fetch")
+                .text("group_id", "The name of the group", row -> row.member().group())
+                .text("member_id", "The id of the member", row -> row.member().memberId())
+                .partition(AssignmentRow::partition);
+    }
+
+    private static View<Map.Entry<SharePartitionKey, StoredShareState>> shareOffsets() {
+        return View.<Map.Entry<SharePartitionKey, StoredShareState>>named(
+                        "share_offsets", "What the coordinator of a share group has stored of a partition")
+                .text("group_id", "The name of the group", row -> row.getKey().group())
+                .partition(row -> new TopicPartition(row.getValue().topic(), row.getKey().partition()))
+                .integer("start_offset", "The group is done with every record below it; null until it has begun", row -> {
+                    long offset = row.getValue().state().startOffset();
+                    return offset == ShareState.UNSET ? null : Long.valueOf(offset);
+                })
+                .integer("done", "How many records after it the group is done with", row -> row.getValue().state().done())
+                .timestamp("stored_at", "When it was stored last", row -> row.getValue().storedAtMs());
     }
 
     private TransactionRow transaction(Listed listed) {

@@ -129,6 +129,7 @@ public final class ApiPermissions {
             case ALTER_SHARE_GROUP_OFFSETS -> inHandler(READ_GROUP, READ_TOPIC);
             case DELETE_SHARE_GROUP_OFFSETS -> inHandler(DELETE_GROUP, READ_TOPIC);
             case KEEP_SHARE_STATES, LIST_SHARE_ENDS -> requires(CLUSTER_ACTION);
+            case DESCRIBE_SHARE_DELIVERIES -> inHandler(DESCRIBE_GROUP, DESCRIBE_TOPIC);
             case LIST_GROUPS -> inHandler(DESCRIBE_CLUSTER, DESCRIBE_GROUP);
             case DELETE_GROUPS -> inHandler(DELETE_GROUP);
 
