@@ -29,9 +29,12 @@ public final class GroupFinder {
 
     /** The failure for a group that does not exist. */
     public static NotFoundException missing(Admin admin, String name) {
-        List<String> names = Futures.await(admin.groups().list()).found().stream()
-                .map(GroupListing::group)
-                .toList();
+        List<GroupListing> groups = Futures.await(admin.groups().list()).found();
+        if (groups.stream().anyMatch(group -> group.isShare() && group.group().equals(name))) {
+            return new NotFoundException(name + " is a share group, which can only be listed and deleted while the"
+                    + " feature share.version is off; see moldau feature list");
+        }
+        List<String> names = groups.stream().map(GroupListing::group).toList();
         return new NotFoundException("there is no group " + name
                 + Spelling.nearest(name, names, MAX_TYPOS)
                         .map(near -> "; did you mean " + near + "?")

@@ -1,30 +1,30 @@
 package io.moldau.cli.group;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.stream.Stream;
-import java.util.function.BiFunction;
-import java.util.concurrent.Callable;
-import java.util.List;
-import java.time.InstantSource;
-import java.time.Instant;
-import io.moldau.protocol.api.TopicPartition;
-import io.moldau.protocol.api.MemberStatus.Progress;
-import io.moldau.protocol.api.MemberStatus;
-import io.moldau.cli.kafka.KafkaGroups;
-import io.moldau.cli.kafka.KafkaConsumerGroups;
-import io.moldau.cli.common.Console;
-import io.moldau.cli.common.ClusterOptions.AdminFactory;
-import io.moldau.cli.FakeConsole;
-import io.moldau.cli.FakeAdmin;
-import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.GroupDescription.Epochs;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.moldau.report.GroupLag;
-import io.moldau.admin.ShareDeliveries.Oldest;
+import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.ShareDeliveries;
+import io.moldau.admin.ShareDeliveries.Oldest;
 import io.moldau.admin.ShareOffset;
+import io.moldau.cli.FakeAdmin;
+import io.moldau.cli.FakeConsole;
+import io.moldau.cli.common.ClusterOptions.AdminFactory;
+import io.moldau.cli.common.Console;
+import io.moldau.cli.kafka.KafkaConsumerGroups;
+import io.moldau.cli.kafka.KafkaGroups;
+import io.moldau.protocol.api.MemberStatus;
+import io.moldau.protocol.api.MemberStatus.Progress;
+import io.moldau.protocol.api.TopicPartition;
+import io.moldau.report.GroupFinder;
+import io.moldau.report.GroupLag;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 class ShareGroupCommandsTest {
     private static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochSecond(60));
@@ -136,6 +136,12 @@ class ShareGroupCommandsTest {
                 "Deletion of requested consumer groups ('readers') was successful.",
                 "Error: Group 'workers' is a share group: use moldau group describe.");
         assertThat(admin.groups.shares().offsets("idle").join()).isEqualTo(Map.of(jobs(0), new ShareOffset(3, 2L)));
+    }
+
+    @Test
+    void aListedShareGroupThatCannotBeDescribedIsNoTypo() {
+        assertThat(GroupFinder.missing(admin, "idle")).hasMessageContaining("share.version is off");
+        assertThat(GroupFinder.missing(admin, "idl")).hasMessageEndingWith("did you mean idle?");
     }
 
     private static TopicPartition jobs(int partition) {
