@@ -1,5 +1,7 @@
 package io.moldau.cli.group;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.moldau.admin.GroupDescription.Epochs;
 import io.moldau.admin.GroupDescription.MemberDescription;
 import io.moldau.admin.ShareDeliveries;
