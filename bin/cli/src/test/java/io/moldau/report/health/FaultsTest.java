@@ -385,6 +385,16 @@ class FaultsTest {
                 .allSatisfy(finding -> assertThat(finding.remedy()).contains(" 'x; touch y #'"));
     }
 
+    @Test
+    void theOffsetsOfAShareGroupDoNotExpire() {
+        DescribedCluster cluster = new DescribedCluster();
+        cluster.idleGroups.add(new IdleGroup("workers", idle(new TopicPartition("orders", 0), 7 * 86_400, true).lags(), true, true));
+
+        assertThat(Check.examine(cluster.facts(), List.of(GroupCheck.ABANDONED_GROUP, GroupCheck.OFFSETS_EXPIRE)))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.check()).isEqualToIgnoringCase("abandoned_group"));
+    }
+
     private static IdleGroup idle(TopicPartition partition, long lagSeconds, boolean grows) {
         return new IdleGroup("billing", List.of(new PartitionLag(partition, 30L, 100L, 70L, lagSeconds)), grows);
     }
